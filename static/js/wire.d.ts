@@ -4158,6 +4158,13 @@ export interface WipeCommand {
 }
 
 /**
+ * The pieces of text that a student's live page came without, up to the next vote.
+ */
+export interface WithheldWords {
+  readonly pieces: string[];
+}
+
+/**
  * Start a workload, or replace the current one. A `rate` of 0 stops it.
  *
  * Clients start `rate` operations per virtual second on average, at random (exponential) intervals. `read_share`
@@ -4307,6 +4314,7 @@ export type HttpAnswer<Request extends string> =
   Request extends `GET classes/${string}/lectures/${string}` ? LectureSummary :
   Request extends `GET classes/${string}/lessons/${string}` ? LessonNotes :
   Request extends `GET classes/${string}/overlays/${string}` ? OverlayContent :
+  Request extends `GET lessons/${string}/words/${string}` ? WithheldWords :
   Request extends `POST classes/${string}/chapters/${string}` ? Saved :
   Request extends `POST classes/${string}/solutions/${string}` ? JudgedSolution :
   Request extends `GET classes/${string}/assignments` ? AssignmentSheet :

@@ -43,3 +43,28 @@ def test_a_lessons_page_says_that_it_is_loading_until_it_has_an_answer(server: S
     expect(page.locator("#about")).to_have_text("Loading…")
     waiting[0].continue_()
     expect(page.locator("#about")).to_contain_text("minutes in class")
+
+
+def test_a_students_page_gets_no_answer_before_its_vote_has_closed(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    known.do("go_to_item", chapter="replication", place=2, step="guess")
+    address = f"{server.address}class/{known.id}/live#student={known.join('Mia')}"
+    phone = open_page(address, PHONE, ready=lambda page: page.get_by_text("Apple. Most nodes say so.").last.wait_for())
+    assert "never a vote" not in phone.content()
+    # The page asks again if the words don't arrive.
+    phone.route("**/words/why*", lambda route: route.fulfill(body="{"), times=1)
+    known.do("go_to_step", step="why")
+    expect(phone.locator("#step-why")).to_contain_text("Every write gets a version, so one new copy beats")
+    assert "<!--words" not in phone.content()
+
+
+def test_a_teacher_sees_a_steps_notes_and_its_text_together(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    known.join("Mia")
+    known.do("go_to_item", chapter="replication", place=2, step="differ")
+    address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
+    teacher = open_page(address, LAPTOP, ready=lambda page: page.wait_for_selector("#live-step-notes p"))
+    for step in ("differ", "puzzle"):
+        known.do("go_to_step", step=step)
+        for part in ("#live-notes", f"#step-{step} .frame-story > p:not([hidden])", f"#step-{step} .goal"):
+            expect(teacher.locator(part).first).to_be_in_viewport(ratio=0.99)

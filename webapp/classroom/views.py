@@ -53,12 +53,14 @@ from webapp.classroom.registry import Classes
 from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
 from webapp.course.question_kinds import ALL_KINDS
+from webapp.i18n.catalog import Language
 from webapp.i18n.languages import current_language
 from webapp.i18n.text_validation import PICTURE_MAX
 from webapp.lab.exercises import exercises
-from webapp.lessons.lesson import HTML_MAX, SHIPPED, YAML_MAX, LessonFiles, Library
+from webapp.lessons.lesson import HTML_MAX, SHIPPED, YAML_MAX, Lesson, LessonFiles, Library
 from webapp.lessons.outline import NUMBERS
 from webapp.lessons.question import NextOperation
+from webapp.lessons.rendering import render, render_for_students
 from webapp.lessons.views import lesson_boot, lesson_summary
 from webapp.rooms.registry import Rooms
 from webapp.rooms.sharing import detached
@@ -369,7 +371,7 @@ def teach(class_id: str, slug: str | None = None) -> str:
 @feature.get("/class/<class_id>/live/<slug>")
 def attend(class_id: str, slug: str | None = None) -> str:
     """Show a student's live screen, with or without a lesson."""
-    return _live_page("classroom/student", class_id, slug)
+    return _live_page("classroom/student", class_id, slug, render_for_students)
 
 
 @feature.get("/class/<class_id>/projector")
@@ -377,9 +379,9 @@ def projector(class_id: str) -> str:
     return _live_page("classroom/projector", class_id, None)
 
 
-def _live_page(name: str, class_id: str, slug: str | None) -> str:
+def _live_page(name: str, class_id: str, slug: str | None, renderer: Callable[[Lesson, Language], str] = render) -> str:
     # A teacher's own lesson may have to wait for its class, and a request that waits should hold little.
-    template_values: dict[str, Any] = {} if slug is None else lesson_boot(site()[Library].get(slug))
+    template_values = {} if slug is None else lesson_boot(site()[Library].get(slug), renderer=renderer)
     boot = sandbox_boot(scenario=None) | template_values.pop("boot", {})
     return class_page(name, class_id, boot, **template_values)
 

@@ -2,6 +2,7 @@
 
 import copy
 import re
+from collections.abc import Iterator
 from functools import partial
 from typing import NamedTuple
 
@@ -292,15 +293,65 @@ def _for_paper(section: Element, step: LessonStep, lesson: Lesson, choices: dict
         section.set("data-needs-scripts", "")
 
 
-def render(lesson: Lesson, language: Language = ENGLISH, *, printable: bool = False) -> str:
-    """Return a lesson's steps as HTML. If it's ``printable``, it also has what only paper shows."""
+def _render_sections(lesson: Lesson, language: Language) -> list[Element]:
     sections = [_render_section(lesson, step, language) for step in lesson.experiment.steps]
     _add_english_terms(sections, language)
+    return sections
+
+
+def _as_html(sections: list[Element]) -> str:
+    return "\n".join(
+        etree.tostring(section, encoding="unicode", method="html", with_tail=False) for section in sections
+    )
+
+
+def render(lesson: Lesson, language: Language = ENGLISH, *, printable: bool = False) -> str:
+    """Return a lesson's steps as HTML. If it's ``printable``, it also has what only paper shows."""
+    sections = _render_sections(lesson, language)
     if printable:
         fields = (field for section in sections for field in section.iter("input"))
         choices = {f"{field.get('name')}:{field.get('value')}": plain(field.getparent()) for field in fields}
         for section, step in zip(sections, lesson.experiment.steps, strict=True):
             _for_paper(section, step, lesson, choices, language)
-    return "\n".join(
-        etree.tostring(section, encoding="unicode", method="html", with_tail=False) for section in sections
-    )
+    return _as_html(sections)
+
+
+def render_for_students(lesson: Lesson, language: Language) -> str:
+    """Return a lesson's steps as HTML, without the words that follow its first vote. They'd give the answer away.
+
+    A comment takes the place of each piece of text. It has the piece's index in ``withheld_words``.
+    """
+    sections = _render_sections(lesson, language)
+    later_sections = sections[_end_of_round(lesson, 0) :]
+    for index, (element, is_tail) in enumerate(list(_pieces_of_text(later_sections))):
+        placeholder = etree.Comment(f"words {index}")
+        if is_tail:
+            element.tail = None
+            element.addnext(placeholder)
+        else:
+            element.text = None
+            element.insert(0, placeholder)
+    return _as_html(sections)
+
+
+def withheld_words(lesson: Lesson, language: Language, step_id: str) -> list[str]:
+    """Return what ``render_for_students`` leaves out, up to the next vote. Raises Refused("unknown_step")."""
+    end = _end_of_round(lesson, lesson.experiment.place(step_id))
+    sections = _render_sections(lesson, language)[_end_of_round(lesson, 0) : end]
+    return [element.tail if is_tail else element.text for element, is_tail in _pieces_of_text(sections)]
+
+
+def _end_of_round(lesson: Lesson, place: int) -> int:
+    """Return the place after the first prediction from ``place`` on, or else after the last step."""
+    steps = lesson.experiment.steps
+    return next((i + 1 for i in range(place, len(steps)) if steps[i].kind == "predict"), len(steps))
+
+
+def _pieces_of_text(sections: list[Element]) -> Iterator[tuple[Element, bool]]:
+    """Yield each element that starts with text, with False, and each one that text follows, with True."""
+    for section in sections:
+        for element in section.iter(etree.Element):
+            if (element.text or "").strip():
+                yield element, False
+            if (element.tail or "").strip():
+                yield element, True

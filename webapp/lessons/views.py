@@ -1,5 +1,6 @@
 """Pages for learners: the lessons and the glossary."""
 
+from collections.abc import Callable
 from functools import partial
 from typing import Any
 from unicodedata import normalize
@@ -12,6 +13,7 @@ from engine.model.commands import Command, Gossip, Workload, Write
 from engine.model.outcomes import Refused
 from engine.worksheets.worksheet import solution
 from webapp.content.worksheets import WORKSHEETS
+from webapp.i18n.catalog import Language
 from webapp.i18n.languages import current_language
 from webapp.lessons.checking import blocking_problems
 from webapp.lessons.experiment import BrokenLesson, Experiment, LessonStep
@@ -19,17 +21,23 @@ from webapp.lessons.lesson import Lesson, Library, begins_us, built_in
 from webapp.lessons.maps import saved_hints
 from webapp.lessons.outline import ANSWERS, NUMBERS
 from webapp.lessons.prose import TERMS
-from webapp.lessons.rendering import plain_translation, render
+from webapp.lessons.rendering import plain_translation, render, withheld_words
 from webapp.lessons.requests import LESSON_REQUESTS, OpenLesson
 from webapp.rooms.answers import Joined
 from webapp.rooms.broadcast import Viewer
 from webapp.rooms.sockets import RoomSockets
 from webapp.rooms.views import sandbox_boot
 from webapp.server.feature import Feature
-from webapp.server.http.responses import page
+from webapp.server.http.responses import JsonResponse, page
 from webapp.server.site import Site, site
 
 feature = Feature("lessons", requests=LESSON_REQUESTS)
+
+
+class WithheldWords(msgspec.Struct, frozen=True):
+    """The pieces of text that a student's live page came without, up to the next vote."""
+
+    pieces: list[str]
 
 
 @feature.setup
@@ -58,7 +66,7 @@ def _set_up(site: Site) -> None:
 def lesson(slug: str, embedded: bool = False) -> str:
     """Render a lesson. Raises Refused("unknown_lesson")."""
     lesson = site()[Library].get(slug)
-    data = lesson_boot(lesson, printable=True)
+    data = lesson_boot(lesson, renderer=partial(render, printable=True))
     boot = sandbox_boot(scenario=None, first_frame=lesson.first_frame) | data.pop("boot")
     return page("lessons/lesson", boot, may_show_console=lesson.scenario.has_console, embedded=embedded, **data)
 
@@ -69,6 +77,12 @@ def prose(slug: str) -> str:
     data = lesson_boot(site()[Library].get(slug))
     plan = htmlsafe_json_dumps(data["boot"]["lesson"], dumps=json.dumps)
     return f'{data["prose"]}<script type="application/json" id="plan">{plan}</script>'
+
+
+@feature.get("/lessons/<slug>/words/<step>")
+def words(slug: str, step: str) -> JsonResponse[WithheldWords]:
+    """Return the words that a student's live page needs at a step. Raises Refused: unknown_lesson, unknown_step."""
+    return JsonResponse(WithheldWords(withheld_words(site()[Library].get(slug), current_language(), step)))
 
 
 @feature.get("/hints/<slug>.json")
@@ -102,8 +116,8 @@ def glossary() -> str:
     return page("lessons/glossary", answers=ANSWERS, numbers=NUMBERS, terms=terms, first=first_lessons)
 
 
-def lesson_boot(lesson: Lesson, *, printable: bool = False) -> dict[str, Any]:
-    """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
+def lesson_boot(lesson: Lesson, *, renderer: Callable[[Lesson, Language], str] = render) -> dict[str, Any]:
+    """Return a lesson's data for the template, and for the page's script as ``boot``."""
     summary = lesson_summary(lesson)
     bystanders = _idle_clients(lesson.experiment.story)
     steps = [_step(lesson.experiment, place, bystanders) for place in range(len(lesson.experiment.steps))]
@@ -118,8 +132,7 @@ def lesson_boot(lesson: Lesson, *, printable: bool = False) -> dict[str, Any]:
         "hides_impossible": lesson.experiment.hides_impossible,
     }
     boot = {"lesson": {"slug": lesson.slug, "title": summary["title"], "steps": steps, **picture, **goals}}
-    text = render(lesson, current_language(), printable=printable)
-    return {"boot": boot, "lesson": summary, "prose": text}
+    return {"boot": boot, "lesson": summary, "prose": renderer(lesson, current_language())}
 
 
 def lesson_summary(lesson: Lesson) -> dict[str, Any]:

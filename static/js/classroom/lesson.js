@@ -85,7 +85,7 @@ class ClassCard extends Card {
 
   /** @override */
   get furthest() {
-    return this.course.steps.length - 1;
+    return this.mayGo ? this.course.steps.length - 1 : this.course.place;
   }
 
   /** @override */
@@ -118,9 +118,13 @@ class ClassStepView extends StepView {
 
 /** @implements {Part} */
 export class LiveLesson {
-  /** @param {App} app @param {Classroom} classroom @param {LessonPlan} lesson */
-  constructor(app, classroom, lesson) {
+  /**
+   * @param {App} app @param {Classroom} classroom @param {LessonPlan} lesson
+   * @param {(place: number) => boolean} [hasWords] whether a step's text is on the page
+   */
+  constructor(app, classroom, lesson, hasWords = () => true) {
     this.app = app;
+    this.hasWords = hasWords;
     this.classroom = classroom;
     this.course = new ClassCourse(lesson, classroom);
     /** It starts once the class's step is known. @type {ClassCard | null} */
@@ -142,6 +146,7 @@ export class LiveLesson {
     const choice = poll?.choices[ownView.choice ?? ownView.first_choice ?? -1];
     if (choice && poll.step && course.answer(poll.step) !== choice) course.choose(choice, poll.step);
     const place = course.steps.findIndex(({ id }) => id === classView.step);
+    if (!this.hasWords(place)) return;
     if (place >= 0 && place !== course.place) {
       forgetHandIn();
       course.goTo(place);

@@ -12,6 +12,7 @@ import { FewClients } from "./few_clients.js";
 import { LiveLesson } from "./lesson.js";
 import { AssignedRoom, Permissions } from "./student_room.js";
 import { StudentScreen } from "./student_screen.js";
+import { WithheldWords } from "./withheld_words.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = readBoot();
@@ -36,10 +37,10 @@ if (opened) {
     part instanceof Stages && !boot.lesson ? new FewClients(app, part) : part,
   );
   const screen = new StudentScreen(app, classroom);
-  app.start([
-    ...roomParts,
-    screen.following,
-    screen.overlayView,
-    ...(boot.lesson ? [new LiveLesson(app, classroom, boot.lesson)] : []),
-  ]);
+  const lessons = [];
+  if (boot.lesson) {
+    const words = new WithheldWords(boot.lesson, () => classroom.receive("class", classroom.classView));
+    lessons.push(new LiveLesson(app, classroom, boot.lesson, (place) => words.request(place)));
+  }
+  app.start([...roomParts, screen.following, screen.overlayView, ...lessons]);
 } else location.replace(urlOf(`class/${boot.class_id}`));

@@ -26,7 +26,6 @@ export class Card {
     this.card = byId("lesson", HTMLElement);
     this.frame = new Frame(byId("main", HTMLElement));
     this.sections = /** @type {HTMLElement[]} */ ([...byId("prose", HTMLElement).querySelectorAll("[data-step]")]);
-    this.titles = this.sections.map((section) => section.querySelector("h2")?.textContent ?? "");
     makeGoalsFocusable(this.card);
     makeToolbar(this.frame.part("actions"), t("frame.actions"));
     // On a laptop, it can be between a task and the actions.
@@ -295,6 +294,10 @@ export class Card {
     if (step.kind === "goal" && isDone && this.mayBegin && this.coach.moveCount === 0)
       return t("lesson.reached_before");
     return step.is_puzzle && wasSolved && !isDone ? t("lesson.solved_before") : "";
+  }
+
+  get titles() {
+    return this.sections.map((section) => section.querySelector("h2")?.textContent ?? "");
   }
 
   /** Whether the menu lists the steps by their titles. */

@@ -75,3 +75,10 @@ test("an animation has the same pace, and one frame for each second of a fast-fo
   assert.equal(Math.round(steady.reduce((sum, { lasts_ms }) => sum + lasts_ms, 0) / 1000), 10);
   assert.equal(frames.length - steady.length, 10);
 });
+
+test("an animation of two clusters also follows the one whose message is in flight", () => {
+  const framesInFlight = (/** @type {Timeline} */ other) =>
+    framesOf(new Timeline(), 1000, other).filter(({ isStill }) => !isStill).length;
+  assert.equal(framesInFlight(new Timeline()), 0);
+  assert.ok(framesInFlight(timeline) >= 9);
+});

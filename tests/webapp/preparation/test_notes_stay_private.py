@@ -1,15 +1,19 @@
 """Only a class's teachers get notes: not its students, its projector, another class's teacher, or a visitor."""
 
 import json
+import re
 from collections.abc import Iterator
+from html import escape
 
 import pytest
+from lxml import html
 
 from tests.support.assignments import CHAPTER
 from tests.support.fixtures import serve
 from tests.support.routes import FullClass, FullSite
 from webapp.i18n.catalog import ENGLISH
-from webapp.lessons.lesson import built_in
+from webapp.lessons.lesson import Lesson, built_in
+from webapp.lessons.rendering import render, render_for_students, withheld_words
 from webapp.static_site.build import prepare_content
 
 pytestmark = pytest.mark.server
@@ -75,3 +79,19 @@ def test_a_teacher_gets_each_steps_answer_and_the_run_for_its_still(full: FullCl
     assert steps["write"]["still_us"] == steps["guess"]["still_us"] < steps["count"]["still_us"]
     *_, ending = known.call("GET", "lessons/five-masters/runs/why").text.splitlines()
     assert json.loads(ending)["digest"] == built_in().get("five-masters").run.digest
+
+
+@pytest.mark.parametrize("lesson", list(built_in()), ids=lambda lesson: lesson.slug)
+def test_students_get_the_words_of_a_lesson_vote_by_vote(lesson: Lesson) -> None:
+    def texts(page: str) -> list[str]:
+        return [section.text_content().strip() for section in html.fragments_fromstring(page)]
+
+    complete = texts(render(lesson))
+    served = render_for_students(lesson, ENGLISH)
+    steps = lesson.experiment.steps
+    for place, step in enumerate(steps):
+        pieces = {str(index): escape(piece) for index, piece in enumerate(withheld_words(lesson, ENGLISH, step.id))}
+        received = texts(re.sub(r"<!--words (\d+)-->", lambda found, pieces=pieces: pieces.get(found[1], ""), served))
+        assert received[: place + 1] == complete[: place + 1]
+        if step.kind == "predict":
+            assert not any(received[place + 1 :])

@@ -217,6 +217,7 @@ PAGES = routes("GET", """
     /class/<class_id>/questions/<chapter> /join/<code> /join/<code>/qr.svg /r/<room_id> /run/<run_id> /embed/<room_id>
     /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug> /teach/<class_id>/lessons/<slug>
     /teach/<class_id>/lectures/<lecture> /class/<class_id>/lectures/<lecture> /class/<class_id>/frame
+    /lessons/<slug>/words/<step>
 """)  # fmt: skip
 
 OF_ROOMS = routes("GET", """
