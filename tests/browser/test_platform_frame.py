@@ -143,7 +143,8 @@ def test_two_students_share_a_computer(
 
     with Moodle() as stranger:
         page.goto(stranger.url)
-        page.set_content(f'<iframe src="{moodle.activity_page(moodle.fay, activity)}"></iframe>')
+        course_page = moodle.activity_page(moodle.fay, activity)
+        page.set_content(f'<iframe width="390" height="664" src="{course_page}"></iframe>')
         frame = page.frame_locator("iframe").frame_locator("#contentframe")
         expect(frame.get_by_role("link", name="Open the assignment in a new tab")).to_be_visible()
         page.close()

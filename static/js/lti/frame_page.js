@@ -19,6 +19,12 @@ const home = urlOf(`class/${id}${location.search}`);
 /** Return an address that signs the student in to a tab. @param {string} [then] the page to go on to */
 const inNewTab = (then) => `${home}#${new URLSearchParams(then ? { student: token, next: then } : { student: token })}`;
 
+/** @param {string} page */
+const openInNewTab = (page) => open(inNewTab(page), "_blank", "noopener");
+
+/** It shows only if the platform's frame is too small to work in (css/platform_frame.css). */
+const smallFrameNotice = createElement("p", "small-frame-notice");
+
 function showPages() {
   // With this prefix, a sign-out deletes it together with the progress.
   const local = new FrameStorage(`${PROGRESS}.frame.${ending(token)}.`);
@@ -29,7 +35,11 @@ function showPages() {
   Object.assign(frame, { platformFrame: { local, session: new FrameStorage() } });
   // The browser refuses the page if any site around it isn't a registered platform.
   frame.addEventListener("load", () => (frame.contentDocument ? leadLinks(frame.contentDocument) : offerNewTab()));
-  byId("main").replaceChildren(frame);
+
+  const button = createElement("button", "button primary small", t("frame.new_tab"));
+  button.addEventListener("click", () => openInNewTab(frame.contentDocument?.URL ?? home));
+  smallFrameNotice.append(createElement("span", "", t("frame.too_small")), button);
+  byId("main").replaceChildren(smallFrameNotice, frame);
 }
 
 /** @param {Document} page */
@@ -42,17 +52,27 @@ function leadLinks(page) {
   page.addEventListener("auxclick", (event) => event.button === 1 && followLink(event));
 }
 
-/** Open a link in a new tab if its page can't be in a frame, or if the student wants that. @param {MouseEvent} event */
+/**
+ * Open a link in a new tab if its page can't be in a frame, if it needs more room, or if the student wants that.
+ * @param {MouseEvent} event
+ */
 function followLink(event) {
   const link = /** @type {Element} */ (event.target).closest("a");
   if (!link?.protocol?.startsWith("http") || link.hasAttribute("download") || event.defaultPrevented) return;
+  const wantsTab = link.target === "_blank" || event.button === 1 || event.ctrlKey || event.metaKey || event.shiftKey;
   if (!canBeFramed(link)) {
     link.target = "_blank";
-  } else if (link.target === "_blank" || event.button === 1 || event.ctrlKey || event.metaKey || event.shiftKey) {
+  } else if (wantsTab || needsMoreRoom(link)) {
     // Otherwise, their work there would count for no one, or for the student who was at this computer before.
     event.preventDefault();
-    open(inNewTab("newTab" in link.dataset ? link.ownerDocument.URL : link.href), "_blank", "noopener");
+    openInNewTab("newTab" in link.dataset ? link.ownerDocument.URL : link.href);
   }
+}
+
+/** A small frame keeps only the list of assignments, and the page that it already shows. @param {HTMLAnchorElement} link */
+function needsMoreRoom({ pathname, ownerDocument }) {
+  const staysInFrame = [home, ownerDocument.URL].some((page) => new URL(page).pathname === pathname);
+  return !staysInFrame && smallFrameNotice.offsetHeight > 0;
 }
 
 /** @param {HTMLAnchorElement} link */

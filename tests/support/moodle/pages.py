@@ -50,7 +50,12 @@ def view() -> str:
     activity = moodle().activities[request.args["id"]]
     url = f"launch.php?{request.query_string.decode()}"
     link = f'<a href="{escape(url)}" target="_blank">Open in new window</a>'
-    return _page(activity.title, link if activity.opens_window else _frame(url))
+    # As measured in a real Moodle: 374 × 421 in a window of 390 × 664, and 971 × 410 in one of 1366 × 650.
+    layout = """<style>
+        iframe { position: absolute; top: 228px; left: 8px; width: calc(100vw - 16px); height: calc(100vh - 243px) }
+        @media (width >= 992px) { iframe { left: 340px; width: calc(100vw - 395px); height: calc(100vh - 240px) } }
+    </style>"""
+    return _page(activity.title, link if activity.opens_window else layout + _frame(url))
 
 
 @pages.get("/launch.php")

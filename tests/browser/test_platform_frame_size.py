@@ -1,0 +1,102 @@
+"""Lessons and questions in a frame as small as Moodle's: on a laptop they fit, and on a phone they open a new tab."""
+
+from collections.abc import Iterator
+
+import pytest
+from playwright.sync_api import Frame, Locator, Page, expect
+
+from tests.support.assignments import now_ms
+from tests.support.browser.lecture_hall import press
+from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.classroom import new_class
+from tests.support.lti import connect, register
+from tests.support.moodle import Moodle
+from tests.support.server import UNLIMITED, StartServer
+from tests.support.services import free_port
+from webapp.lessons.lesson import built_in
+
+pytestmark = pytest.mark.slow
+
+TALLER_DESKTOP = {"width": 1366, "height": 768}
+QUESTION_LINKS = "a[href*='/questions/']"
+
+
+@pytest.fixture
+def page(own_server: StartServer, open_page: Open, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Page]:
+    """Moodle's page on a phone, with a student's assignments. All chapters of the course are assigned."""
+    port = free_port()
+    with Moodle() as moodle:
+        tool = moodle.add_tool(f"http://127.0.0.1:{port}/")
+        settings = register(tmp_path_factory.mktemp("lti"), moodle.settings(tool))
+        known = new_class(own_server(**UNLIMITED, **settings, PORT=str(port)))
+        for chapter in known.ask("GET")["chapters"]:
+            known.do("assign", chapter=chapter["id"], due_ms=now_ms() + 3_600_000)
+        activity = moodle.add_activity(moodle.course, tool, "Replication", f"{known.id}.replication")
+        connect(moodle, activity, known.token)
+        yield open_page(moodle.activity_page(moodle.dev, activity), PHONE, ready=work_frame)
+
+
+def work_frame(page: Page) -> Frame:
+    """Wait for the list of assignments, and return the inner frame that shows it."""
+    page.frame_locator("#contentframe").frame_locator("iframe").locator("#working-as").wait_for()
+    return page.frames[-1]
+
+
+def new_tab_offer(page: Page) -> Locator:
+    return page.frame_locator("#contentframe").get_by_role("button", name="Open in a new tab")
+
+
+def check_in_view(page: Page, action: Locator) -> None:
+    """Check that an action is in view on both screens, and that only the phone offers a new tab."""
+    page.set_viewport_size(DESKTOP)
+    expect(new_tab_offer(page)).to_be_hidden()
+    expect(action).to_be_in_viewport(ratio=0.99)
+    page.set_viewport_size(PHONE)
+    expect(new_tab_offer(page)).to_be_in_viewport(ratio=0.99)
+    expect(action).to_be_in_viewport(ratio=0.99)
+
+
+def test_the_frame_has_moodles_sizes(page: Page) -> None:
+    for window, size in ((PHONE, [374, 421]), (DESKTOP, [971, 410]), (TALLER_DESKTOP, [971, 528])):
+        page.set_viewport_size(window)
+        assert page.locator("#contentframe").evaluate("frame => [frame.clientWidth, frame.clientHeight]") == size
+
+
+def test_each_lesson_and_a_question_keep_their_first_action_in_view(page: Page) -> None:
+    work = work_frame(page)
+    links = [work.locator(f"a[href*='/lessons/{lesson.slug}?']") for lesson in built_in()]
+    lessons = [link.evaluate("link => link.href") for link in links]
+    question = work.locator(QUESTION_LINKS).first.evaluate("link => link.href")
+    for lesson in lessons:
+        work.goto(lesson)
+        work.wait_for_selector("#stage g.node")
+        check_in_view(page, work.locator("#lesson-next"))
+    work.goto(question)
+    work.wait_for_selector("#question > *")
+    check_in_view(page, work.locator("#go"))
+
+
+def test_a_small_frame_leads_to_a_new_tab_first(page: Page) -> None:
+    work = work_frame(page)
+    start = work.get_by_role("link", name="Start: 1.1")
+    expect(page.frame_locator("#contentframe").get_by_text("so it opens in a new tab")).to_be_in_viewport()
+    with page.context.expect_page() as opened:
+        start.click()
+    press(opened.value, "Continue as Dev Test")
+    expect(opened.value.locator("#lesson-next")).to_be_in_viewport(ratio=0.99)
+    expect(opened.value.locator(".assignment-link")).to_be_visible()
+    with page.context.expect_page() as opened:
+        work.locator(QUESTION_LINKS).first.click()
+    expect(opened.value.locator("#go")).to_be_in_viewport(ratio=0.99)
+
+    # A frame can also shrink while it shows a lesson.
+    page.set_viewport_size(DESKTOP)
+    expect(new_tab_offer(page)).to_be_hidden()
+    start.click()
+    work.wait_for_selector("#stage g.node")
+    page.set_viewport_size(PHONE)
+    with page.context.expect_page() as opened:
+        new_tab_offer(page).click()
+    expect(opened.value.locator(".frame-title h1")).to_have_text("One leader")
+    work.locator(".assignment-link").click()
+    expect(work.locator("#working-as")).to_be_visible()
