@@ -14,7 +14,7 @@ from joserfc.jwk import KeySet
 
 from tests.support.moodle import Moodle
 from tests.support.moodle.claims import LTI
-from tests.support.moodle.model import EDIT_COLUMNS, RECORDED, Json
+from tests.support.moodle.model import EDIT_COLUMNS, RECORDED, RECORDED_LATER, Activity, Course, Json
 from tests.support.oidc_provider import rsa_key
 
 ALL_SCOPES = RECORDED["registration"]["request"]["scope"]
@@ -224,3 +224,92 @@ def test_an_outage_loses_a_score_and_a_lost_answer_does_not(moodle: Moodle, reco
     with pytest.raises(requests.ConnectionError):
         send(request, token)
     assert moodle.grade(moodle.activities["7"], moodle.dev) == 3
+
+
+# The later recordings
+
+
+def get(moodle: Moodle, url: str, media_type: str) -> Json:
+    headers = {"Accept": f"application/vnd.ims.{media_type}container+json"}
+    return send({"method": "GET", "url": url, "headers": headers}, access_token(moodle))
+
+
+def without_addresses(items: list[Json]) -> list[Json]:
+    own = ("id", "scoreOf", "resourceLinkId", "ltiLinkId", "timestamp")
+    return [{name: None if name in own else value for name, value in item.items()} for item in items]
+
+
+@pytest.fixture
+def course(moodle: Moodle) -> Course:
+    course = moodle.add_course("Later")
+    moodle.teacher.given_name = "Tess"
+    for student in (moodle.dev, moodle.fay, moodle.ben):
+        moodle.enroll(course, student)
+    return course
+
+
+def add_chapter(moodle: Moodle, course: Course, title: str, maximum: int) -> Activity:
+    column = {"scoreMaximum": maximum, "resourceId": title.lower(), "tag": f"max={maximum}"}
+    return moodle.add_content_item(course, moodle.tools["2"], {"title": title, "lineItem": column})
+
+
+def columns(moodle: Moodle, course: Course) -> list[Json]:
+    return get(moodle, moodle.urls.columns(course, moodle.tools["2"]), "lis.v2.lineitem")["body"]
+
+
+def test_members_by_activity(moodle: Moodle, course: Course) -> None:
+    recorded = RECORDED_LATER["members_by_activity"]
+
+    def members(**restriction: Any) -> list[Json]:
+        activity = add_chapter(moodle, course, "Quorums", 8)
+        vars(activity).update(restriction)
+        url = f"{moodle.urls.members(course, activity.tool)}?rlid={activity.id}"
+        listed = get(moodle, url, "lti-nrps.v2.membership")["body"]["members"]
+        return [{name: member[name] for name in ("status", "roles", "user_id", "name")} for member in listed]
+
+    assert members() == with_our_ids(moodle, recorded["unrestricted"])
+    assert members(group={moodle.dev.id}) == with_our_ids(moodle, recorded["only_for_the_group_of_dev"])
+    assert members(is_hidden=True) == with_our_ids(moodle, recorded["hidden"])
+    names = [member["name"] for member in members(from_s=time.time() + 60)]
+    assert names == recorded["names_before_the_opening_date"]
+
+
+def with_our_ids(moodle: Moodle, listed: Json) -> list[Json]:
+    ids = {user.name: user.id for user in moodle.users.values()}
+    return [member | {"user_id": ids[member["name"]]} for member in listed["members"]]
+
+
+def test_a_reset_that_removes_all_items(moodle: Moodle, course: Course) -> None:
+    recorded = RECORDED_LATER["reset_with_remove_all_items"]
+    add_chapter(moodle, course, "Replication", 9)
+    add_chapter(moodle, course, "Quorums", 8)
+    before = columns(moodle, course)
+    moodle.remove_grade_items(course)
+    after = columns(moodle, course)
+    assert without_addresses(before + after) == without_addresses(recorded["before"] + recorded["after"])
+    assert [column["resourceLinkId"] for column in before] == [column["resourceLinkId"] for column in after]
+    assert len({column["id"] for column in before + after}) == 4
+
+
+def test_a_scale(moodle: Moodle, course: Course, recorded: Json) -> None:
+    column = add_chapter(moodle, course, "Failures", 8).column
+    assert column
+    column.use_scale(steps=3)
+    request = recorded["scores"]["fully_graded"]["request"] | {"url": moodle.urls.column(column, "/scores")}
+    for user, points in ((moodle.dev, 3), (moodle.fay, 1)):
+        score = request["body"] | {"userId": user.id, "scoreGiven": points, "scoreMaximum": 8}
+        assert send(request | {"body": score}, access_token(moodle))["status"] == 200
+    results = get(moodle, moodle.urls.column(column, "/results"), "lis.v2.result")["body"]
+    scale = RECORDED_LATER["scale_of_three_steps"]
+    answers = [*columns(moodle, course), *results]
+    assert without_addresses(answers) == without_addresses([scale["column"], *scale["results"]])
+
+
+def test_services_that_do_not_work(moodle: Moodle, course: Course) -> None:
+    moodle.drops_authorization = True
+    answer = get(moodle, moodle.urls.columns(course, moodle.tools["2"]), "lis.v2.lineitem")
+    dropped = RECORDED_LATER["authorization_header_dropped"]
+    assert (answer["status"], answer["body"]["reason"]) == (dropped["status"], dropped["body"]["reason"])
+    moodle.blocks_tools = True
+    blocked = RECORDED_LATER["moodle_cannot_fetch_our_keys"]["token.php"]
+    assert ask_for_token(moodle, DYNAMIC).status_code == blocked["status"]

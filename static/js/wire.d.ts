@@ -219,14 +219,17 @@ export interface AskQuestion {
  *
  * - `due_ms`: The deadline in ms since 1970. Null withdraws the assignment, but its hand-ins stay stored.
  * - `extras`: The keys of its optional items, such as challenges. Null keeps those that it had.
+ * - `opens_ms`: Before this time, students don't get the chapter, and can't hand in. 0 opens it now, and null keeps
+ *   the time that the assignment has.
  *
- * Refusals: `nothing_to_assign`, `unknown_chapter`, `unknown_item`.
+ * Refusals: `nothing_to_assign`, `opens_after_deadline`, `unknown_chapter`, `unknown_item`.
  */
 export interface Assign {
   readonly type: "assign";
   readonly chapter: string;
   readonly due_ms: number | null;
   readonly extras?: readonly string[] | null;
+  readonly opens_ms?: number | null;
 }
 
 /**
@@ -306,6 +309,7 @@ export interface AssignmentSheet {
   readonly is_taught: boolean;
   readonly now_ms: number;
   readonly assignments: AssignedChapter[];
+  readonly closed: ClosedChapter[];
   readonly lectures: ListedLecture[];
 }
 
@@ -539,6 +543,7 @@ export type Change =
  *     saved_ms: When each version of a teacher's own chapter was saved.
  *     suspended: The places of the items that the live class has left. They continue as they were.
  *     due_ms: The deadline, or null if it isn't assigned.
+ *     opens_ms: When students get the assignment, or 0.
  */
 export interface ChapterSummary {
   readonly id: string;
@@ -553,6 +558,7 @@ export interface ChapterSummary {
   readonly progress: Bookmark | null;
   readonly suspended: number[];
   readonly due_ms: number | null;
+  readonly opens_ms: number;
 }
 
 /**
@@ -747,6 +753,14 @@ export interface ClientState {
 }
 
 /**
+ * An assignment that a student doesn't get before `opens_ms`. Null: their learning platform keeps them out.
+ */
+export interface ClosedChapter {
+  readonly chapter: string;
+  readonly opens_ms: number | null;
+}
+
+/**
  * The current settings. `overlap` is true if w + r > n: every read quorum overlaps every write quorum.
  *
  * `skipped_us` is the time that was skipped so far. A *date* is a time on a wall clock plus this.
@@ -818,7 +832,7 @@ export interface ClusterStill {
  * Something about whole `columns` of a platform's gradebook, with their `labels` if we can read them.
  */
 export interface ColumnNote {
-  readonly reason: "hidden" | "no_column" | "no_known_column" | "other_grades" | "scaled" | "two_columns" | "unknown_column" | "withdrawn";
+  readonly reason: "all_locked" | "all_overridden" | "hidden" | "no_column" | "no_known_column" | "not_open" | "other_grades" | "recalculated" | "restricted" | "scaled" | "two_columns" | "unknown_column" | "withdrawn";
   readonly chapter: string | null;
   readonly columns: string[];
   readonly labels: string[];
@@ -1614,15 +1628,17 @@ export interface GradeDifference {
  *     is_checking: Whether a newer report will soon be ready.
  *     notes: The differences that are intended.
  *     not_opened: The names of the course's learners who aren't in the class.
+ *     http_status: What the platform has answered, if the `status` is a failure.
  */
 export interface GradebookReport {
-  readonly status: "arrived" | "checking" | "denied" | "differs" | "new_term" | "not_connected" | "unreachable" | "unverified";
+  readonly status: "arrived" | "checking" | "denied" | "differs" | "new_term" | "no_keys" | "not_connected" | "unauthorized" | "unreachable" | "unverified";
   readonly checked_ms: number | null;
   readonly is_checking: boolean;
   readonly differences: GradeDifference[];
   readonly warnings: ColumnNote[];
   readonly notes: ColumnNote[];
   readonly not_opened: string[];
+  readonly http_status: number | null;
 }
 
 /**

@@ -14,6 +14,7 @@ WITHOUT_A_BROWSER = (
     "search",
     "lab",
     "large_class",
+    "launches",
     "load",
     "long_runs",
     "votes",

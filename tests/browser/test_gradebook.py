@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.browser.lecture_hall import dialog, open_grid, press
+from tests.support.browser.lecture_hall import dialog, open_assignments, open_grid, press
 from tests.support.browser.pages import Open
 from tests.support.classroom import new_class
 from tests.support.lti import launch, register, teacher_page
@@ -49,3 +49,23 @@ def test_a_teacher_learns_what_is_wrong_in_moodle_and_fixes_it(open_page: Open, 
             expect(line).to_contain_text("All grades so far have arrived")
             expect(line).to_contain_text("Last checked")
             assert moodle.grade(activity, moodle.dev) == 0
+
+            moodle.drops_authorization = True
+            press(page, "Check now")
+            expect(line).to_contain_text("Moodle rejects this site’s requests (error 401)")
+            expect(dialog(page).get_by_role("heading", level=3)).to_have_count(1)
+            expect(dialog(page)).to_contain_text("Authorization header")
+
+
+def test_a_teacher_sets_an_opening_date_and_clears_it(open_page: Open, server: Server) -> None:
+    known = new_class(server)
+    known.do("assign", chapter="quorums", due_ms=4_000_000_000_000)
+    student = open_assignments(open_page, known, known.join("Mia"))
+    page = open_grid(open_page, known)
+    for typed, text in (("2090-03-01T08:00", "Your next assignment opens"), ("", "0 of")):
+        page.get_by_role("button", name="Due ").click()
+        dialog(page).get_by_label("Opening date").fill(typed)
+        press(dialog(page), "Save")
+        expect(page.locator(".class-grid").get_by_text("Opens ")).to_have_count(1 if typed else 0)
+        student.reload()
+        expect(student.get_by_role("main")).to_contain_text(text)

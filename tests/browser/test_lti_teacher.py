@@ -47,15 +47,20 @@ def test_a_teacher_brings_a_class_into_the_frame_and_starts_its_next_term(open_p
             deadline.fill("2090-03-05T12:00")
             expect(last.get_by_label("Deadline for")).to_have_value("2090-03-12T12:00")
             week_later_ms = page.evaluate("new Date('2090-03-12T12:00:59.999').getTime()")
-            expect(last.locator("[type=hidden]")).to_have_value(str(week_later_ms))
+            expect(last.locator(".deadline [type=hidden]")).to_have_value(str(week_later_ms))
             last.get_by_role("checkbox").uncheck()
+            frame.get_by_label("Opening date for Quorums").fill("2090-03-01T08:00")
             frame.get_by_role("button", name="Add to the course").click()
             with page.expect_navigation():
                 press(page, "Save and return to course")
-            due_ms = {chapter["id"]: chapter["due_ms"] for chapter in known.ask("GET", "")["chapters"]}
-            assert due_ms["quorums"] == page.evaluate("new Date('2090-03-05T12:00:59.999').getTime()")
-
             [activity] = moodle.activities_of(moodle.course)
+            page.goto(moodle.activity_page(moodle.dev, activity))
+            student = frame.frame_locator("iframe").get_by_role("main")
+            expect(student).to_contain_text(re.compile("This activity’s chapter opens .*Mar 1"))
+            quorums = next(chapter for chapter in known.ask("GET", "")["chapters"] if chapter["id"] == "quorums")
+            dates = page.evaluate("['2090-03-01T08:00', '2090-03-05T12:00:59.999'].map((at) => new Date(at).getTime())")
+            assert [quorums["opens_ms"], quorums["due_ms"]] == dates
+
             moodle.reset_course(moodle.course, "2040-01-01T00:00:00+00:00")
             page.goto(moodle.activity_page(moodle.teacher, activity))
             expect(frame.get_by_role("heading", level=1)).to_contain_text("Has a new term started")

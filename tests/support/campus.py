@@ -38,13 +38,13 @@ class Campus:
         self.now_s = int(time.time())
         moodle.now = lambda: self.now_s
         moodle.fetch_keys = lambda url: self.send("GET", url).json
-        self._settings = settings | {"QUORUMSCOPE_DATA": str(folder), "QUORUMSCOPE_SITE": ADDRESS}
+        self.settings = settings | {"QUORUMSCOPE_DATA": str(folder), "QUORUMSCOPE_SITE": ADDRESS}
         create_database(folder)
         self._start()
 
     def _start(self) -> None:
         with patch("webapp.classroom.views.wall_ms", lambda: 1000 * self.now_s):
-            self.app, self.site = create_app(from_environment(self._settings), "threading")
+            self.app, self.site = create_app(from_environment(self.settings), "threading")
         # Child processes take too long to start.
         self.site[Classes].run_job = run_once
         self.site.add(HandIns(self.site[Classes], run_once, b"secret"))
@@ -72,7 +72,7 @@ class Campus:
 
     def register_by_hand(self, client_id: str | None = None) -> Tool:
         tool = self.moodle.add_tool(ADDRESS, client_id)
-        self._settings |= register(self.folder, self.moodle.settings(tool))
+        self.settings |= register(self.folder, self.moodle.settings(tool))
         self.restart()
         return tool
 

@@ -47,6 +47,13 @@ class AssignedChapter(Struct, frozen=True):
     results: dict[str, ItemResult]
 
 
+class ClosedChapter(Struct, frozen=True):
+    """An assignment that a student doesn't get before ``opens_ms``. Null: their learning platform keeps them out."""
+
+    chapter: str
+    opens_ms: int | None
+
+
 class AssignmentSheet(Struct, frozen=True):
     """A student's assignments in the class with this ``title``.
 
@@ -68,6 +75,7 @@ class AssignmentSheet(Struct, frozen=True):
     is_taught: bool
     now_ms: int
     assignments: list[AssignedChapter]
+    closed: list[ClosedChapter]
     lectures: list[ListedLecture]
 
 
@@ -151,8 +159,11 @@ GradeReason: TypeAlias = Literal[
     "waiting", "not_enrolled", "refused", "locked", "overridden", "not_linked", "removed", "two_accounts"
 ]
 ColumnReason: TypeAlias = Literal[
-    "no_column", "no_known_column", "two_columns", "unknown_column", "withdrawn", "other_grades", "hidden", "scaled"
-]
+    "no_column", "no_known_column", "two_columns", "unknown_column", "withdrawn", "other_grades", "hidden", "scaled",
+    "recalculated", "all_overridden", "all_locked", "restricted", "not_open",
+]  # fmt: skip
+# Why nothing gets through: the platform is down, gives us no access token, can't check our keys, or ignores its token.
+PlatformFailure: TypeAlias = Literal["unreachable", "denied", "no_keys", "unauthorized"]
 
 
 class GradeDifference(Struct, frozen=True):
@@ -182,17 +193,17 @@ class GradebookReport(Struct, frozen=True):
         is_checking: Whether a newer report will soon be ready.
         notes: The differences that are intended.
         not_opened: The names of the course's learners who aren't in the class.
+        http_status: What the platform has answered, if the ``status`` is a failure.
     """
 
-    status: Literal[
-        "checking", "arrived", "differs", "unverified", "unreachable", "denied", "new_term", "not_connected"
-    ]
+    status: Literal["checking", "arrived", "differs", "unverified", "new_term", "not_connected", PlatformFailure]
     checked_ms: int | None = None
     is_checking: bool = False
     differences: list[GradeDifference] = []
     warnings: list[ColumnNote] = []
     notes: list[ColumnNote] = []
     not_opened: list[str] = []
+    http_status: int | None = None
 
 
 class LiveAnswer(Struct, frozen=True):

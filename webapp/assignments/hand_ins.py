@@ -23,7 +23,6 @@ from webapp.classroom.model import chapters, events
 from webapp.classroom.model.chapters import Item
 from webapp.classroom.model.events import ANY_CHAPTER, HandedIn, Outcome
 from webapp.classroom.model.people import CodeInLog
-from webapp.classroom.model.state import ClassState
 from webapp.classroom.own_chapters.own_lessons import class_of
 from webapp.classroom.people.access import Access
 from webapp.classroom.people.admission import CODE_LETTERS
@@ -122,11 +121,19 @@ class HandIns:
         self._posing = LocksByKey()
 
     def item(self, access: Access, chapter: str, key: str) -> Item:
-        """Return an item of an assignment. Raises Refused("not_assigned")."""
+        """Return an item of an assignment that's open to a student. Raises Refused: not_open or not_assigned."""
+        self._check_open(access, chapter)
         items = self.classes.state(access.class_id).coursework.assigned(chapter)
         if key not in items:
             raise Refused("not_assigned", "item")
         return items[key]
+
+    def _check_open(self, access: Access, chapter: str) -> None:
+        """Raise Refused("not_open") if a chapter is assigned, but a student doesn't get it."""
+        state = self.classes.state(access.class_id)
+        is_assigned = chapter in state.coursework.assignments
+        if is_assigned and not state.is_open(chapter, access.actor, self.classes.wall_ms()):
+            raise Refused("not_open", "chapter")
 
     def earlier(self, access: Access, chapter: str, key: str) -> list[HandedIn]:
         """Return what a student has already handed in for an item, the earliest first."""
@@ -304,11 +311,12 @@ class HandIns:
         also records the student's best score, which is their lowest.
 
         Raises:
-            Refused: not_assigned if there's no such item, wrong_proof, or the reason why the proof can't be replayed.
+            Refused: not_assigned if there's no such item, not_open for a teacher's own outside of the live class,
+                wrong_proof, or the reason why the proof can't be replayed.
         """
         at_ms = self.classes.wall_ms()
         state = self.classes.state(access.class_id)
-        chapter, item = self._find(state, key)
+        chapter, item = self._find(access, key)
         # The class may move on while the job is running.
         live = state.live
         step_at_arrival = live.step
@@ -336,19 +344,24 @@ class HandIns:
                 self.classes.record(access.class_id, access.actor, [solved])
         return hand_in
 
-    def _find(self, state: ClassState, key: str) -> tuple[str, Item]:
+    def _find(self, access: Access, key: str) -> tuple[str, Item]:
         """Return the chapter in which a solution counts, and the item with this key.
 
         A teacher's own item, which has ``content``, only counts in its chapter. One of the site's counts in any.
         """
+        state = self.classes.state(access.class_id)
         live = state.live
         if live.chapter and live.item and live.item.key == key:
             chapter = live.chapter if live.item.content else ANY_CHAPTER
             return chapter, live.item
+        now_ms = self.classes.wall_ms()
+        open_chapters = [name for name in state.coursework.assignments if state.is_open(name, access.actor, now_ms)]
         # The live class may have moved on from it.
-        for chapter in (live.chapter or "", *state.coursework.assignments, *state.coursework.own_chapters):
+        for chapter in (live.chapter or "", *open_chapters, *state.coursework.own_chapters):
             item = state.coursework.known_items.get(chapter, {}).get(key)
             if item and item.content:
+                if chapter != live.chapter:
+                    self._check_open(access, chapter)
                 return chapter, item
         return ANY_CHAPTER, self._site_item(key)
 

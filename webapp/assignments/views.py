@@ -13,7 +13,7 @@ from webapp.assignments.hand_ins import HandIns, Proof, TicketWork, WorksheetWor
 from webapp.assignments.question_clusters import QuestionClusters
 from webapp.assignments.results import DecimalMark
 from webapp.classroom.model.chapters import BUILT_IN, ExerciseItem, QuestionItem
-from webapp.classroom.model.state import ReadState
+from webapp.classroom.model.state import ClassState, ReadState
 from webapp.classroom.own_chapters.pictures import item_with_pictures
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import (
@@ -38,6 +38,7 @@ from webapp.server.requests import register_status
 from webapp.server.site import Site, arguments, body, site
 
 register_status(404, "not_assigned", "unknown_lecture", "unknown_poll")
+register_status(403, "not_open")
 register_status(409, "already_answered")
 
 feature = Feature("assignments")
@@ -100,16 +101,26 @@ def own_assignments(class_id: str) -> JsonResponse[answers.AssignmentSheet]:
             is_taught=classroom.is_taught,
             now_ms=now_ms,
             assignments=lazy(map(describe, list(state.coursework.chapters))),
+            closed=_closed_chapters(state, member.id, now_ms),
             lectures=listed_lectures(classes.reader(class_id), member.id),
         )
     )
+
+
+def _closed_chapters(state: ClassState, member_id: str, now_ms: int) -> list[answers.ClosedChapter]:
+    closed = []
+    for chapter, assignment in state.coursework.assignments.items():
+        if not state.is_open(chapter, member_id, now_ms):
+            will_open = state.is_open(chapter, member_id, assignment.opens_ms)
+            closed.append(answers.ClosedChapter(chapter, assignment.opens_ms if will_open else None))
+    return closed
 
 
 def _assigned_chapter(
     read_state: ReadState, member_id: str, now_ms: int, chapter: str
 ) -> answers.AssignedChapter | None:
     state = read_state()
-    if chapter not in state.coursework.assignments:
+    if not state.is_open(chapter, member_id, now_ms):
         return None
     member = state.people.members[member_id]
     items = state.coursework.assigned(chapter)
@@ -209,7 +220,7 @@ def solve(class_id: str, key: str) -> JsonResponse[answers.JudgedSolution]:
     # The item can be in several assignments, each with its own deadline.
     item_results: list[results.ItemResult] = []
     for chapter, items in results.assigned(state).items():
-        if key in items:
+        if key in items and state.is_open(chapter, member.id, site()[Classes].wall_ms()):
             item_results += results.results(state, member, chapter, {key: items[key]}).values()
     best = max(item_results, key=lambda result: result.points, default=None)
     return JsonResponse(answers.JudgedSolution(stored.receipt if stored else None, best, won=stored is not None))

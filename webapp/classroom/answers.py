@@ -68,6 +68,7 @@ class ChapterSummary(Struct, frozen=True):
         saved_ms: When each version of a teacher's own chapter was saved.
         suspended: The places of the items that the live class has left. They continue as they were.
         due_ms: The deadline, or null if it isn't assigned.
+        opens_ms: When students get the assignment, or 0.
     """
 
     id: str
@@ -82,6 +83,7 @@ class ChapterSummary(Struct, frozen=True):
     progress: Bookmark | None
     suspended: list[int]
     due_ms: int | None
+    opens_ms: int
 
 
 class ListedLecture(Struct, frozen=True):

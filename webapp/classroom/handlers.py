@@ -47,7 +47,7 @@ def decide(state: ClassState, author: str | None, command: ClassCommand) -> list
         case commands.RestoreChapter(chapter_id):
             return editing.restore_chapter(state, chapter_id)
         case commands.Assign():
-            return assign(state, command)
+            return [*assign(state, command)]
         case commands.CountLateWork():
             return _count_late_work(state, command)
 
@@ -62,12 +62,20 @@ def decide(state: ClassState, author: str | None, command: ClassCommand) -> list
     raise Refused("not_now")
 
 
-def assign(state: ClassState, command: commands.Assign) -> list[Event]:
+def assign(state: ClassState, command: commands.Assign) -> list[events.Assigned]:
     keys = state.coursework.keys_to_assign(command.chapter, state.coursework.chapter(command.chapter), command.extras)
-    is_withdrawal = command.due_ms is None
-    if not keys and not is_withdrawal:
+    if command.due_ms is None:
+        return [events.Assigned(command.chapter, None, keys=keys)]
+    if not keys:
         raise Refused("nothing_to_assign", "chapter")
-    return [events.Assigned(command.chapter, command.due_ms, keys=keys)]
+
+    opens_ms = command.opens_ms
+    if opens_ms is None:
+        assignment = state.coursework.assignments.get(command.chapter)
+        opens_ms = assignment.opens_ms if assignment else 0
+    if opens_ms > command.due_ms:
+        raise Refused("opens_after_deadline", "opens_ms")
+    return [events.Assigned(command.chapter, command.due_ms, keys=keys, opens_ms=opens_ms)]
 
 
 def _count_late_work(state: ClassState, command: commands.CountLateWork) -> list[Event]:

@@ -72,6 +72,7 @@ IN_USE_S = 5
 # How long an export or an erasure waits for the one before it.
 SCAN_WAIT_S = 20
 
+_OF_LAUNCHES = events.CourseDescribed | events.ColumnFound | events.ActivityDescribed | events.AccessChanged
 _CHANGES_ACCESS = events.MemberRemoved | events.MemberRestored | events.LinkReplaced | events.MemberLinkReplaced
 
 _log = logging.getLogger(__name__)
@@ -638,7 +639,7 @@ def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -
         raise Refused("member_full", max=EVENTS_OF_MEMBER_MAX)
 
     # A launch is how a student comes from a platform, and removing students makes room.
-    if isinstance(first, events.CourseDescribed | events.ColumnFound | events.MemberRemoved):
+    if isinstance(first, _OF_LAUNCHES | events.MemberRemoved):
         return
     if isinstance(first, events.StaffSeen) or (isinstance(first, events.MemberEdited) and first.by == "platform"):
         return

@@ -604,6 +604,7 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
         progress=state.lectures.progress.get(chapter_id),
         suspended=state.lectures.suspended_places(chapter_id),
         due_ms=assignment.due_ms if assignment else None,
+        opens_ms=assignment.opens_ms if assignment else 0,
     )
 
 

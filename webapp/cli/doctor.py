@@ -8,12 +8,13 @@ import stat
 import sys
 import time
 from base64 import b64encode
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from email.utils import parsedate_to_datetime
 from functools import partial
+from itertools import islice
 from pathlib import Path
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 from urllib.parse import urlsplit
 
 import click
@@ -21,7 +22,12 @@ import msgspec
 from msgspec import Struct
 from sqlalchemy import select
 
+from engine.model.outcomes import Refused
 from webapp import __version__, system
+from webapp.classroom.model.events import read_event
+from webapp.classroom.model.platform import PlatformConnection
+from webapp.classroom.model.state import fold
+from webapp.classroom.people.personal_data import read_log
 from webapp.cli.console import json_option
 from webapp.cli.status import Status, overall, status_help
 from webapp.cli.upgrade import upgrade_effects
@@ -43,8 +49,14 @@ from webapp.store.log_store import StoreFailed
 from webapp.store.opening import database_file, existing_file
 from webapp.store.platform_store import PlatformStore
 from webapp.store.schema import REVISION, NoDatabase, OtherTables, has_tables, is_upgraded, revision_of
-from webapp.store.sql_store import SqlLogStore
+from webapp.store.sql_store import SqlClassStore, SqlLogStore
 from webapp.store.tables import secrets
+
+if TYPE_CHECKING:
+    from webapp.lti.platforms import Platforms
+
+# A platform's newest courses may have been deleted there.
+COURSES_TRIED_MAX = 3
 
 
 class Finding(Struct, frozen=True):
@@ -309,14 +321,17 @@ def check_lti(settings: ServerSettings, *, has_database: bool) -> Iterator[Findi
     """Check the platforms that are registered by hand, and those in the database."""
     with spare_space(settings.data_dir), ExitStack() as stack:
         store = None
+        connections: Callable[[], Iterable[PlatformConnection]] = list
         if has_database:
             url = settings.database_url or sqlite_url(database_file(settings))
             database = stack.enter_context(closing(Database(url, read_only=True)))
-            store = PlatformStore(database, wall_ms) if is_upgraded(database) else None
+            if is_upgraded(database):
+                store = PlatformStore(database, wall_ms)
+                connections = partial(_connections, database, store)
         if not settings.lti and not (store and store.registrations()):
             return
         if settings.offers_lti:
-            yield from check_platforms(settings.lti, store)
+            yield from check_platforms(settings.lti, store, connections)
         else:
             yield problem(
                 "A learning platform is registered, but can't use this site. Set QUORUMSCOPE_SITE, and run: "
@@ -324,8 +339,22 @@ def check_lti(settings: ServerSettings, *, has_database: bool) -> Iterator[Findi
             )
 
 
-def check_platforms(path: Path | None, store: PlatformStore | None = None) -> Iterator[Finding]:
-    """Fetch the keys of each learning platform, as for a launch, and an access token, as for a grade."""
+def _connections(database: Database, store: PlatformStore) -> Iterator[PlatformConnection]:
+    """Yield what each connected class knows about its course, the newest class first."""
+    classes = SqlClassStore(SqlLogStore(database))
+    for class_id in store.indexed_classes():
+        with suppress(Refused):
+            connection = fold(read_event(entry.event) for entry in read_log(classes, class_id)).platform
+            if connection.course:
+                yield connection
+
+
+def check_platforms(
+    path: Path | None,
+    store: PlatformStore | None = None,
+    connections: Callable[[], Iterable[PlatformConnection]] = list,
+) -> Iterator[Finding]:
+    """Fetch each learning platform's keys, as for a launch, an access token, and the columns of one of its courses."""
     # Only a site with LTI has its libraries.
     from webapp.lti.launches import SCORE_SCOPE
     from webapp.lti.outgoing import failure_reason
@@ -359,6 +388,37 @@ def check_platforms(path: Path | None, store: PlatformStore | None = None) -> It
             )
         else:
             yield ok(f"{name} sends its keys, and an access token for grades.")
+            own = (
+                connection
+                for connection in connections()
+                if connection.course
+                and (connection.course.issuer, connection.course.client_id) == (platform.issuer, platform.client_id)
+            )
+            yield _check_course(name, platforms, islice(own, COURSES_TRIED_MAX))
+
+
+def _check_course(name: str, platforms: Platforms, connections: Iterable[PlatformConnection]) -> Finding:
+    """Read the columns of the first course that still exists."""
+    from webapp.lti.services import CourseServices, Unavailable
+
+    finding = note(f"{name} has no connected course yet, so its gradebook wasn't checked.")
+    for connection in connections:
+        assert connection.course
+        course = f"the columns of “{connection.title}” on {name}"
+        services = CourseServices(platforms, connection.course, connection.services)
+        try:
+            if services.columns() is not None:
+                return ok(f"This site can read {course}.")
+        except Unavailable as outage:
+            return problem(f"Can't read {course} ({outage}). Check that the platform works.")
+        if services.refusal_status in (401, 403):
+            return problem(
+                f"Can't read {course} (status {services.refusal_status}), so it probably gets no grades. Its web server"
+                " may drop the Authorization header. Ask its administrator to pass that on to Moodle."
+            )
+        reason = f"status {services.refusal_status}" if services.refusal_status else "it offers no list of them"
+        finding = unknown(f"Can't read {course} ({reason}). Open one of its activities, and check again.")
+    return finding
 
 
 # Requests: to the server directly, and through the site's proxies

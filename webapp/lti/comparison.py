@@ -4,7 +4,7 @@ A *column* is what LTI calls a line item, and is known by its URL. A *user* is t
 """
 
 import math
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from msgspec import Struct, structs
@@ -41,6 +41,10 @@ class Column(Struct, frozen=True, rename="camel"):
     resource_link_id: str | int | None = None
     tag: str | None = None
 
+    @property
+    def has_our_maximum(self) -> bool:
+        return self.tag == maximum_tag(self.score_maximum or 0)
+
 
 class Result(Struct, frozen=True, gc=False):
     score: float
@@ -54,12 +58,20 @@ class Reading(Struct, frozen=True):
         is_listed: Whether these are all of our ``columns``, and not only those of opened activities.
         results: By column, and then by user. Unreadable columns and empty cells are left out.
         learners: Their names by user, if the platform lists them.
+        excluded: By an activity's ID, the learners who can't open it. It's left out if the platform doesn't say.
+        deleted: The IDs of the activities that no longer exist.
+        refusal_status: The HTTP status with which the platform has rejected our access token for its columns.
+        seq: The class's latest event when the reading began. The platform may not have known of later ones.
     """
 
     columns: list[Column]
     is_listed: bool = False
     results: dict[str, dict[str, Result]] = {}
     learners: dict[str, str] | None = None
+    excluded: dict[str, frozenset[str]] = {}
+    deleted: frozenset[str] = frozenset()
+    refusal_status: int | None = None
+    seq: float = math.inf
 
     def is_enrolled(self, user: str) -> bool | None:
         return None if self.learners is None else user in self.learners
@@ -118,6 +130,10 @@ class GradeCell(Struct, frozen=True):
     @property
     def was_overridden(self) -> bool:
         return self.refusal_status == OVERRIDDEN
+
+    @property
+    def was_recalculated(self) -> bool:
+        return bool(self.last and self.last.refusal and self.last.refusal.is_recalculated)
 
     @property
     def due_ms(self) -> float:
@@ -203,12 +219,23 @@ def new_resource_ids(state: ClassState, reading: Reading) -> Iterator[ColumnRead
 
 def _chapter_of(class_id: str, state: ClassState, column: Column) -> str | None:
     platform = state.platform
-    if opened := platform.columns.get(column.id) or platform.activities.get(str(column.resource_link_id)):
+    link = str(column.resource_link_id)
+    if opened := platform.columns.get(column.id) or platform.opened_activities.get(link):
         return opened
-    reference = column.resource_id or ""
+    reference = column.resource_id
+    if not reference:
+        # After one kind of reset, Moodle gives an activity a new column without a resource ID.
+        return platform.activities[link].chapter if link in platform.activities else None
     # Version 3.0 let two classes share a course. They must not both write to one column.
     is_ours = reference.rpartition(".")[0] in ("", class_id) or reference in platform.aliases
     return platform.chapter_of(class_id, reference) if is_ours else None
+
+
+def activity_of(state: ClassState, column: Column) -> str | None:
+    """Return the ID of a column's activity, if the platform or a launch has named it."""
+    if column.resource_link_id:
+        return str(column.resource_link_id)
+    return next((link for link, activity in state.platform.activities.items() if activity.column == column.id), None)
 
 
 def cells(
@@ -225,26 +252,69 @@ def cells(
             if member.removed or chapter not in state.coursework.assignments:
                 continue
             score = score_of(state, member, chapter, items, now_ms)
+            graded = _graded_columns(state, user, chapter, columns[chapter], score, now_ms)
             for column in columns[chapter]:
                 last = state.grades.deliveries.get((user, column.id))
-                yield GradeCell(member_id, user, chapter, column.id, score, last).as_in(reading)
+                wanted = score if column in graded else NO_SCORE
+                yield GradeCell(member_id, user, chapter, column.id, wanted, last).as_in(reading)
+
+
+def _graded_columns(
+    state: ClassState, user: str, chapter: str, columns: Sequence[Column], score: Score, now_ms: int
+) -> list[Column]:
+    """Return those of a chapter's columns in which a user gets their score.
+
+    These are the ones whose activities they can open. Without any, they get no 0, but earned points stay.
+    """
+    has_opened = now_ms >= state.coursework.assignments[chapter].opens_ms
+    admitting = [column for column in columns if state.platform.may_open(user, activity_of(state, column))]
+    if has_opened and admitting:
+        return admitting
+    if score == NO_SCORE or score.points == 0:
+        return []
+
+    deliveries = state.grades.deliveries
+    with_points = [column for column in columns if (last := deliveries.get((user, column.id))) and last.score.points]
+    if with_points or not has_opened:
+        return with_points
+    # Their points may not have been sent before it closed.
+    return _closed_last(state, user, chapter, columns)
+
+
+def _closed_last(state: ClassState, user: str, chapter: str, columns: Sequence[Column]) -> list[Column]:
+    """Return the column that closed last for a user, if they had handed in anything by then."""
+
+    def closed_ms(column: Column) -> float:
+        access = state.platform.access[activity_of(state, column) or ""].get(user)
+        return access.at_ms if access else -math.inf
+
+    column = max(columns, key=closed_ms)
+    member = state.people.members[state.people.users[user]]
+    hand_ins = (hand_in for key in state.coursework.assigned(chapter) for hand_in in member.attempts(chapter, key))
+    return [column] if any(hand_in.at_ms <= closed_ms(column) for hand_in in hand_ins) else []
 
 
 def lost_grades(state: ClassState, reading: Reading) -> tuple[set[CellKey], set[CellKey]]:
     """Return the grades that had arrived in the readable columns: those that are gone, and those that are kept."""
     arrived = {(user, column) for user, column in _arrived(state) if column in reading.results}
-    kept = {(user, column) for user, column in arrived if user in reading.results[column]}
-    return arrived - kept, kept
+    missing = {(user, column) for user, column in arrived if user not in reading.results[column]}
+    lost = missing & _arrived(state, reading.seq)
+    return lost, arrived - lost
 
 
 def deleted_grades(state: ClassState, reading: Reading) -> set[CellKey]:
     """Return the grades that had arrived in columns that no longer exist."""
     existing = {column.id for column in reading.columns}
-    return {(user, column) for user, column in _arrived(state) if column not in existing}
+    return {(user, column) for user, column in _arrived(state, reading.seq) if column not in existing}
 
 
-def _arrived(state: ClassState) -> set[CellKey]:
-    return {key for key, delivery in state.grades.deliveries.items() if delivery.has_grade and not delivery.is_outdated}
+def _arrived(state: ClassState, until_seq: float = math.inf) -> set[CellKey]:
+    """Return the cells that have our grade. One that was sent during a reading may be missing from it."""
+    return {
+        key
+        for key, delivery in state.grades.deliveries.items()
+        if delivery.has_grade and not delivery.is_outdated and delivery.seq <= until_seq
+    }
 
 
 def maximum_tag(points_max: float) -> str:
@@ -258,7 +328,10 @@ def outdated_maxima(class_id: str, state: ClassState, reading: Reading) -> dict[
     maxima = {}
     for chapter, items in graded_chapters(state).items():
         for column in columns.get(chapter, ()):
-            is_ours = column.tag == maximum_tag(column.score_maximum or 0)
+            activity = state.platform.activities.get(activity_of(state, column) or "")
+            # If an activity gets another chapter, Moodle takes the new tag, but keeps the old maximum.
+            is_unchanged = activity is not None and activity.own_maximum == (column.score_maximum or 0)
+            is_ours = column.has_our_maximum or is_unchanged
             if is_ours and column.score_maximum != results.points_max(items):
                 maxima[column.id] = results.points_max(items)
     return maxima

@@ -10,24 +10,20 @@ import threading
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable
-from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import partial
-from typing import Literal
-from weakref import WeakKeyDictionary
 
-from msgspec import Struct, structs
+from msgspec import structs
 
 from engine.model.outcomes import Refused
 from webapp.assignments.answers import GradebookReport
 from webapp.classroom.model.events import Event, GradeRefused, GradeSent, ScoreRefusal
 from webapp.classroom.model.grades import NO_ANSWER, OVERRIDDEN, CellKey
-from webapp.classroom.model.memory import size_of
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
-from webapp.lti import comparison, roster, terms
+from webapp.lti import comparison
 from webapp.lti.comparison import NOT_ENROLLED_STATUSES, RETRY_PAUSES_MS, GradeCell, Reading
 from webapp.lti.platforms import Platforms
+from webapp.lti.readings import Readings, is_same_term, record_in_term
 from webapp.lti.report import report_of
 from webapp.lti.services import CourseServices, Unavailable
 
@@ -47,11 +43,8 @@ PERIOD_PER_IDLE_TIME = 1 / 8
 IDLE_MAX_MS = 30 * 86_400_000
 # A teacher's page asks for a new reading if the last one is older.
 FRESH_MIN_MS = 10_000
-FRESH_MS_PER_STUDENT = 120
 # The columns of a deep link only appear when the teacher saves the platform's form.
 FOLLOW_UPS_MS = (10_000, 30_000, 90_000, 300_000)
-
-_RESULT_BYTES = 170
 
 _log = logging.getLogger(__name__)
 
@@ -83,7 +76,7 @@ class _Schedule:
     asked: int = 0
     answered: int = 0
     checked_ms: int | None = None
-    failure: Literal["unreachable", "denied"] | None = None
+    failure: Unavailable | None = None
     follow_ups_ms: list[int] = field(default_factory=list)
     retries: set[CellKey] = field(default_factory=set)
     refused_maxima: dict[str, int] = field(default_factory=dict)
@@ -114,43 +107,13 @@ class _Schedule:
         self.backoff_ms = min(2 * self.backoff_ms, PAUSE_MAX_MS)
 
 
-class _Snapshot(Struct, frozen=True):
-    """A reading, when it was last made in full, and the class's ``course_seq`` at that time."""
-
-    reading: Reading
-    at_ms: int
-    course_seq: int
-
-    @property
-    def memory_bytes(self) -> int:
-        result_count = sum(map(len, self.reading.results.values()))
-        return size_of(self.reading.columns) + size_of(self.reading.learners) + _RESULT_BYTES * result_count
-
-
-class _Snapshots:
-    """The latest readings. Each counts toward its class's memory, and goes when that's unloaded, as for an erasure."""
-
-    def __init__(self, classes: Classes) -> None:
-        self._classes = classes
-        self._by_state = WeakKeyDictionary[ClassState, _Snapshot]()
-
-    def get(self, state: ClassState) -> _Snapshot | None:
-        snapshot = self._by_state.get(state)
-        return snapshot if snapshot and snapshot.course_seq == state.grades.course_seq else None
-
-    def keep(self, class_id: str, snapshot: _Snapshot) -> None:
-        classroom = self._classes.preload(class_id)
-        classroom.gradebook_bytes = snapshot.memory_bytes
-        self._by_state[classroom.state] = snapshot
-
-
 class Reconciler:
     """Runs the rounds of all classes, except those that another worker has. ``worker`` is this one's letter."""
 
     def __init__(self, classes: Classes, platforms: Platforms, worker: str, class_ids: Iterable[str] = ()) -> None:
         self.classes = classes
         self.platforms = platforms
-        self.snapshots = _Snapshots(classes)
+        self.readings = Readings(classes, platforms)
         self._worker = worker
         self._schedules = {class_id: _Schedule() for class_id in class_ids}
         self._threads: dict[str | None, threading.Thread] = {}
@@ -205,17 +168,17 @@ class Reconciler:
             return GradebookReport("new_term", schedule.checked_ms)
 
         now_ms = self.classes.wall_ms()
-        snapshot = self.snapshots.get(state)
-        fresh_ms = max(FRESH_MIN_MS, FRESH_MS_PER_STUDENT * len(state.people.users))
-        is_fresh = snapshot is not None and now_ms - snapshot.at_ms <= fresh_ms
+        snapshot = self.readings.latest(state)
+        is_fresh = snapshot is not None and snapshot.is_fresh(state, now_ms, FRESH_MIN_MS)
         if not is_fresh and not schedule.running.locked():
             schedule.ask_for_reading()
         # After a failure, the next round can be minutes away.
         starts_soon = schedule.is_due(now_ms) if schedule.failure else schedule.due_ms <= now_ms
         is_checking = starts_soon or schedule.running.locked()
         report = report_of(class_id, state, snapshot.reading if snapshot else None, now_ms, yield_control)
-        status = schedule.failure or report.status
-        return structs.replace(report, status=status, checked_ms=schedule.checked_ms, is_checking=is_checking)
+        if failure := schedule.failure:
+            report = structs.replace(report, status=failure.status, http_status=failure.http_status)
+        return structs.replace(report, checked_ms=schedule.checked_ms, is_checking=is_checking)
 
     def run_forever(self, sleep: Callable[[float], object] = time.sleep) -> None:
         while True:
@@ -260,7 +223,8 @@ class Reconciler:
         is_bug = not isinstance(error, Unavailable | Refused)
         _log.warning("cannot reconcile the grades of class %s: %s", class_id, outage, exc_info=is_bug)
         now_ms = self.classes.wall_ms()
-        schedule.failure = outage.status
+        # Without the traceback, which would keep the class in memory.
+        schedule.failure = Unavailable(str(outage), outage.status, outage.http_status)
         schedule.back_off(now_ms)
         for other in list(self._schedules.values()):
             if outage.wait_ms and other.issuer == schedule.issuer:
@@ -293,17 +257,15 @@ class _Round:
 
     def __init__(self, reconciler: Reconciler, class_id: str, schedule: _Schedule, services: CourseServices) -> None:
         self._classes = reconciler.classes
-        self._snapshots = reconciler.snapshots
+        self._readings = reconciler.readings
         self._class_id = class_id
         self._schedule = schedule
         self._services = services
         self._now_ms = self._classes.wall_ms()
         state = self._state()
         self._choices = state.platform.choices
-        self._course_seq = state.grades.course_seq
-        snapshot = self._snapshots.get(state)
-        self._reading = snapshot.reading if snapshot else comparison.without_reading(state)
-        self._read_ms = snapshot.at_ms if snapshot else None
+        self._snapshot = self._readings.latest(state)
+        self._reading = self._snapshot.reading if self._snapshot else comparison.without_reading(state)
 
     def _state(self) -> ClassState:
         return self._classes.preload(self._class_id).state
@@ -316,17 +278,18 @@ class _Round:
         schedule.is_first_round = False
         schedule.follow_up(self._now_ms)
         asked = schedule.asked
-        is_stale = self._read_ms is None or self._now_ms - self._read_ms >= PERIOD_MIN_MS
+        is_stale = self._snapshot is None or self._now_ms - self._snapshot.at_ms >= PERIOD_MIN_MS
         must_read = asked > schedule.answered or schedule.failure or (is_stale and not schedule.is_dormant)
         waiting = [] if must_read else self._waiting()
-        if must_read or (waiting and is_stale) or self._new_maxima() or self._may_be_reset(waiting):
+        is_doubtful = (waiting and is_stale) or self._may_be_excluded(waiting)
+        if must_read or is_doubtful or self._new_maxima() or self._may_be_reset(waiting):
             self._read_all()
             waiting = self._waiting()
         if waiting:
             self._deliver(waiting[:SCORES_AT_ONCE])
 
         schedule.answered = asked
-        schedule.wake_at((self._now_ms if self._read_ms is None else self._read_ms) + period_ms)
+        schedule.wake_at((self._snapshot.at_ms if self._snapshot else self._now_ms) + period_ms)
         if len(waiting) > SCORES_AT_ONCE:
             schedule.due_ms = 0
         else:
@@ -335,10 +298,12 @@ class _Round:
             schedule.cooldown_until_ms = self._classes.wall_ms() + cooldown_ms - 1_000 * POLL_S
 
     def _plan(self) -> float:
-        """Schedule the next deadline, where grades change without any event. Return the time between readings."""
+        """Schedule the next dates at which grades change without any event. Return the time between readings."""
         state = self._state()
         active_ms = state.grades.changed_ms
         for assignment in list(state.coursework.assignments.values()):
+            if assignment.opens_ms > self._now_ms:
+                self._schedule.wake_at(assignment.opens_ms)
             if assignment.is_on_time(self._now_ms):
                 self._schedule.wake_at(assignment.due_ms + 1)
             else:
@@ -359,37 +324,20 @@ class _Round:
         }
 
     def _may_write(self, state: ClassState) -> bool:
-        platform = state.platform
-        return platform.course is not None and platform.choices == self._choices and not platform.new_term_sign
-
-    def _record(self, decide: Callable[[ClassState], Iterable[Event]]) -> None:
-        self._classes.preload(self._class_id)
-        with self._classes.storage():
-            state = self._classes.state(self._class_id)
-            if self._may_write(state):
-                self._classes.record(self._class_id, "class", list(decide(state)))
+        return is_same_term(state, self._choices)
 
     # Read
 
     def _read_all(self) -> None:
-        opened = list(self._state().platform.columns)
-        self._reading = self._services.read(opened)
-        # Before any score, which would cover up a reset.
-        self._record(lambda state: terms.suspect(state, self._reading, self._now_ms))
-        self._record(lambda state: comparison.new_resource_ids(state, self._reading))
+        self._read_course()
         if self._set_maxima():
-            self._reading = self._services.read(opened)
-        self._read_ms = self._classes.wall_ms()
+            self._read_course()
         if self._reading.is_listed or self._reading.results:
             self._schedule.checked_ms = self._now_ms
-        self._keep_reading()
-        # Even if the log is full, grades are still sent.
-        with suppress(Refused):
-            self._record(lambda state: terms.newly_listed(state, self._reading))
-        for member in self._services.members:
-            self._classes.time_slice()
-            with suppress(Refused):
-                self._record(partial(roster.follow_member, listed=member))
+
+    def _read_course(self) -> None:
+        self._snapshot = self._readings.new(self._class_id)
+        self._reading = self._snapshot.reading
 
     def _read_columns(self, cells: Iterable[GradeCell]) -> Reading:
         """Read the columns of these cells again, and return only their results."""
@@ -409,9 +357,16 @@ class _Round:
         _, kept = comparison.lost_grades(self._state(), self._read_columns(cells))
         return not kept or self._reading.results != before
 
+    def _may_be_excluded(self, cells: list[GradeCell]) -> bool:
+        """Return True if a first 0 would rest on an old member list. The teacher may have restricted its activity."""
+        if self._snapshot is None or self._reading.learners is None:
+            return False
+        has_new_zero = any(cell.score.points == 0 and cell.result is None for cell in cells)
+        return has_new_zero and not self._snapshot.is_fresh(self._state(), self._now_ms, FRESH_MIN_MS)
+
     def _keep_reading(self) -> None:
-        assert self._read_ms is not None
-        self._snapshots.keep(self._class_id, _Snapshot(self._reading, self._read_ms, self._course_seq))
+        assert self._snapshot
+        self._readings.keep(self._class_id, structs.replace(self._snapshot, reading=self._reading))
 
     # Write
 
@@ -463,8 +418,10 @@ class _Round:
             self._classes.time_slice()
             cell = sent.as_in(self._reading)
             self._schedule.retries.discard(cell.key)
-            if status or cell.differs:
-                self._record_outcome(cell, status or OVERRIDDEN)
+            if status:
+                self._record_outcome(cell, status)
+            elif cell.differs:
+                self._record_outcome(cell, OVERRIDDEN, is_recalculated=_is_recalculated(sent, cell))
             elif cell.was_overridden:
                 self._record_outcome(cell, None)
         self._keep_reading()
@@ -484,7 +441,7 @@ class _Round:
             self._record_outcome(cell, None)
         return status
 
-    def _record_outcome(self, cell: GradeCell, status: int | None) -> None:
+    def _record_outcome(self, cell: GradeCell, status: int | None, is_recalculated: bool = False) -> None:
         def decide(state: ClassState) -> list[Event]:
             # Their data may be being erased.
             if not _is_student(state, cell):
@@ -493,14 +450,22 @@ class _Round:
             member = state.people.users_before_merges[cell.user]
             if status is None:
                 return [GradeSent(member, cell.user, cell.column, *structs.astuple(cell.score))]
-            refusal = ScoreRefusal(status, cell.found, cell.is_enrolled)
+            refusal = ScoreRefusal(status, cell.found, cell.is_enrolled, is_recalculated)
             event = GradeRefused(member, cell.user, cell.column, cell.score, refusal)
             # However often someone asks for a retry, the log stops growing.
             return [event] if state.grades.repeats(event) <= len(RETRY_PAUSES_MS) else []
 
-        self._record(decide)
+        record_in_term(self._classes, self._class_id, self._choices, decide)
 
 
 def _is_student(state: ClassState, cell: GradeCell) -> bool:
     member_id = state.people.users.get(cell.user)
     return member_id is not None and not state.people.members[member_id].removed
+
+
+def _is_recalculated(before: GradeCell, after: GradeCell) -> bool:
+    """Return True if a cell's wrong grade comes from our score: it has changed with it, now or the last time."""
+    if after.found is None:
+        return False
+    earlier = before.last and before.last.refusal
+    return after.found != before.found or bool(earlier and earlier.is_recalculated and earlier.found == after.found)

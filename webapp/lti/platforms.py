@@ -78,12 +78,22 @@ class _File(Struct, frozen=True, forbid_unknown_fields=True):
     platform: list[Platform]
 
 
-class _Connector(ServiceConnector):
+class Connector(ServiceConnector):
     """Reuses its access tokens, and doesn't follow a list's pages to another server, or forever."""
 
     def __init__(self, registration: Registration) -> None:
-        super().__init__(registration, platform_session())
+        session = platform_session()
+        super().__init__(registration, session)
         self._tokens: dict[str, str] = {}
+        # Those of the latest access token, if the platform has named them. It may give fewer than we've asked for.
+        self.granted_scopes: list[str] = []
+        session.hooks["response"].append(self._note_scopes)
+
+    def _note_scopes(self, answer: requests.Response, **_: object) -> None:
+        """The library only keeps the token."""
+        if answer.request.method == "POST":
+            with suppress(ValueError, LookupError, TypeError, AttributeError):
+                self.granted_scopes = answer.json()["scope"].split()
 
     def _get_cached_access_token(self, scope_key: str) -> str | None:
         return self._tokens.get(scope_key)
@@ -311,6 +321,6 @@ class Platforms:
             .set_tool_public_key(_public_key(pem))
         )
 
-    def connector(self, course: PlatformCourse | Platform) -> ServiceConnector:
+    def connector(self, course: PlatformCourse | Platform) -> Connector:
         """Return a connector for one batch of requests to a platform. Raises Refused("unknown_platform")."""
-        return _Connector(self.registration(course))
+        return Connector(self.registration(course))

@@ -1,7 +1,7 @@
 """Name each difference between a platform's gradebook and a class's results, for its teacher. Pure."""
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TypeAlias
 
 from webapp.assignments import results
@@ -11,6 +11,16 @@ from webapp.lti import comparison
 from webapp.lti.comparison import NO_SCORE, NOT_ENROLLED_STATUSES, Column, GradeCell, Reading, for_display
 
 _ByChapter: TypeAlias = Mapping[str | None, list[Column]]
+
+# If this share of a column's grades has the same fault, it's the column's. With a scale, a few are right by chance.
+COMMON_SHARE = 0.75
+# The students' differences that each cause of a whole column explains.
+_EXPLAINS: dict[ColumnReason | None, tuple[GradeReason, ...]] = {
+    None: (),
+    "recalculated": ("overridden",),
+    "all_overridden": ("overridden",),
+    "all_locked": ("locked",),
+}
 
 
 def report_of(
@@ -22,17 +32,22 @@ def report_of(
 ) -> GradebookReport:
     """Compare a class with the ``latest`` reading. Without one, only say what its log knows."""
     reading = latest or comparison.without_reading(state)
+    if reading.refusal_status:
+        # Everything else would only be a consequence.
+        return GradebookReport("unauthorized", http_status=reading.refusal_status)
+
     columns = comparison.columns_by_chapter(class_id, state, reading)
-    cells = comparison.cells(class_id, state, reading, now_ms, yield_control)
+    cells = list(comparison.cells(class_id, state, reading, now_ms, yield_control))
+    causes = _common_causes(cells)
     differences = [
-        *_of_cells(state, cells),
+        *_of_cells(state, (cell for cell in cells if _reason(cell) not in _EXPLAINS[causes.get(cell.column)])),
         *_of_unlinked(state, now_ms, yield_control),
         *_of_removed(state, reading, columns),
     ]
     if latest is None:
         return GradebookReport("checking", differences=differences)
 
-    warnings = list(_warnings(state, reading, columns))
+    warnings = [*_of_columns(columns, causes), *_warnings(state, reading, columns)]
     if differences or warnings:
         status = "differs"
     elif reading.is_listed and all(column.id in reading.results for column in reading.columns):
@@ -45,12 +60,39 @@ def report_of(
         status,
         differences=differences,
         warnings=warnings,
-        notes=list(_notes(state, columns, now_ms)),
+        notes=list(_notes(state, columns, causes, now_ms)),
         not_opened=sorted(learners[user] or for_display(user) for user in not_opened),
     )
 
 
-def _of_cells(state: ClassState, cells: Iterator[GradeCell]) -> Iterator[GradeDifference]:
+def _common_causes(cells: Iterable[GradeCell]) -> dict[str, ColumnReason]:
+    """Return the cause by the URL of each column that differs as a whole."""
+    sent: dict[str, list[GradeCell]] = {}
+    for cell in cells:
+        if cell.score.points is not None and cell.due_ms != 0:
+            sent.setdefault(cell.column, []).append(cell)
+
+    causes: dict[str, ColumnReason] = {}
+    for column, own in sent.items():
+        counts = Counter(map(_reason, own))
+        count_min = max(2, COMMON_SHARE * len(own))
+        if any(cell.was_recalculated and cell.differs for cell in own):
+            causes[column] = "recalculated"
+        elif counts["overridden"] >= count_min:
+            causes[column] = "all_overridden"
+        elif counts["locked"] >= count_min:
+            causes[column] = "all_locked"
+    return causes
+
+
+def _of_columns(columns: _ByChapter, causes: Mapping[str, ColumnReason]) -> Iterator[ColumnNote]:
+    for chapter, own in columns.items():
+        for column in own:
+            if column.id in causes:
+                yield _note(causes[column.id], chapter, [column])
+
+
+def _of_cells(state: ClassState, cells: Iterable[GradeCell]) -> Iterator[GradeDifference]:
     accounts = Counter(state.people.users.values())
     for cell in cells:
         reason = _reason(cell)
@@ -85,7 +127,8 @@ def _of_unlinked(state: ClassState, now_ms: int, yield_control: Callable[[], Non
     for member in unlinked:
         yield_control()
         for chapter, items in comparison.graded_chapters(state).items():
-            if comparison.score_of(state, member, chapter, items, now_ms) != NO_SCORE:
+            has_score = comparison.score_of(state, member, chapter, items, now_ms) != NO_SCORE
+            if has_score and state.is_open(chapter, member.id, now_ms):
                 yield GradeDifference("not_linked", member.id, member.name, chapter)
 
 
@@ -114,7 +157,7 @@ def _warnings(state: ClassState, reading: Reading, columns: _ByChapter) -> Itera
             # Adding an activity would be bad advice if it's already there.
             is_certain = reading.is_listed and None not in columns
             yield _note("no_column" if is_certain else "no_known_column", chapter)
-        if len(own) > 1:
+        if _count_twice(state, own):
             yield _note("two_columns", chapter, own)
         if mixed := [column for column in own if _graded_users(state, reading, column) - state.people.users.keys()]:
             yield _note("other_grades", chapter, mixed)
@@ -126,12 +169,26 @@ def _warnings(state: ClassState, reading: Reading, columns: _ByChapter) -> Itera
             yield _note("withdrawn", chapter, own)
 
 
-def _notes(state: ClassState, columns: _ByChapter, now_ms: int) -> Iterator[ColumnNote]:
+def _count_twice(state: ClassState, columns: Sequence[Column]) -> bool:
+    """Return True if a student can get points in several of these columns. Each group may have its own."""
+    links = [comparison.activity_of(state, column) for column in columns]
+    # The empty ID stands for a student who hasn't come yet.
+    return any(sum(state.platform.may_open(user, link) for link in links) > 1 for user in ("", *state.people.users))
+
+
+def _notes(
+    state: ClassState, columns: _ByChapter, causes: Mapping[str, ColumnReason], now_ms: int
+) -> Iterator[ColumnNote]:
     for chapter, items in comparison.graded_chapters(state).items():
         own = columns.get(chapter, [])
         if own and any(results.is_hidden(state, chapter, item, now_ms) for item in items.values()):
             yield _note("hidden", chapter, own)
-        if scaled := [column for column in own if column.score_maximum not in (None, results.points_max(items))]:
+        if own and now_ms < state.coursework.assignments[chapter].opens_ms:
+            yield _note("not_open", chapter, own)
+        if restricted := [column for column in own if comparison.activity_of(state, column) in state.platform.access]:
+            yield _note("restricted", chapter, restricted)
+        rescaled = (column for column in own if column.score_maximum not in (None, results.points_max(items)))
+        if scaled := [column for column in rescaled if column.id not in causes]:
             yield _note("scaled", chapter, scaled)
 
 

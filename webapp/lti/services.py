@@ -4,37 +4,42 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from datetime import UTC, datetime
 from functools import cached_property
-from typing import Any, Literal
+from typing import Any
+from urllib.parse import urlencode
 
 import requests
-from msgspec import Struct, ValidationError, convert
+from msgspec import Struct, ValidationError, convert, structs
 from pylti1p3.assignments_grades import AssignmentsGradesService
 from pylti1p3.exception import LtiException, LtiServiceException
 from pylti1p3.grade import Grade
 from pylti1p3.lineitem import LineItem
-from pylti1p3.service_connector import ServiceConnector
 from werkzeug.http import parse_date
 
 from engine.model.outcomes import Refused
+from webapp.assignments.answers import PlatformFailure
 from webapp.classroom.model.events import PlatformCourse, PlatformServices, Score
 from webapp.lti.comparison import Column, Reading, Result, for_display, maximum_tag
 from webapp.lti.launches import SCORE_SCOPE
 from webapp.lti.outgoing import is_same_origin, platform_session
-from webapp.lti.platforms import Platforms
+from webapp.lti.platforms import Connector, Platforms
 
 MEMBERS_SCOPE = "https://purl.imsglobal.org/spec/lti-nrps/scope/contextmembership.readonly"
 _MEMBERS_TYPE = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json"
 _COLUMN_TYPE = "application/vnd.ims.lis.v2.lineitem+json"
 
 _RETRY_AFTER_MAX_S = 3_600
+_UNAUTHORIZED_STATUSES = (401, 403)
 
 
 class Unavailable(Exception):
-    """A platform doesn't work at the moment, or has ``denied`` us an access token. The text names no one."""
+    """A platform doesn't work at the moment, or doesn't let us in. The text names no one."""
 
-    def __init__(self, text: str, status: Literal["unreachable", "denied"] = "unreachable", wait_s: float = 0) -> None:
+    def __init__(
+        self, text: str, status: PlatformFailure = "unreachable", http_status: int | None = None, wait_s: float = 0
+    ) -> None:
         super().__init__(text)
-        self.status = status
+        self.status: PlatformFailure = status
+        self.http_status = http_status
         self.wait_ms = 1_000 * min(wait_s, _RETRY_AFTER_MAX_S)
 
 
@@ -74,14 +79,23 @@ class CourseServices:
         self._may_renew_token = True
         # As the platform has sent them for the latest call of ``learners``.
         self.members: list[dict[str, Any]] = []
+        # The HTTP status of the latest reading that the platform has refused.
+        self.refusal_status: int | None = None
 
     @property
     def _is_write_only(self) -> bool:
         return self._scopes == [SCORE_SCOPE]
 
-    def read(self, opened: Iterable[str] = ()) -> Reading:
-        """Read everything. ``opened`` has the columns that launches have named."""
+    @property
+    def _may_read(self) -> bool:
+        if not self._is_write_only:
+            self.authorize()  # This may narrow the scopes.
+        return not self._is_write_only
+
+    def read(self, opened: Iterable[str] = (), activities: Iterable[str] = ()) -> Reading:
+        """Read everything, including the columns that launches have named, and who can open these activities."""
         listed = self.columns()
+        refusal_status = self.refusal_status if self.refusal_status in _UNAUTHORIZED_STATUSES else None
         columns = {column.id: column for column in listed or ()}
         list_prefix = (self._offered.line_items or "").partition("?")[0] + "/"
         for url in opened:
@@ -90,11 +104,33 @@ class CourseServices:
             # If its own list lacks it, it was deleted. But Open edX has a separate list for each activity.
             elif url not in columns and not url.startswith(list_prefix) and (column := self._column(url)):
                 columns[column.id] = column
-        return Reading(list(columns.values()), listed is not None, self.results_of(columns), self.learners())
+        results = self.results_of(columns)
+        learners = self.learners()
+        reading = Reading(list(columns.values()), listed is not None, results, learners, refusal_status=refusal_status)
+        return self._with_restrictions(reading, activities)
+
+    def _with_restrictions(self, reading: Reading, activities: Iterable[str]) -> Reading:
+        """Add what the member list says about these activities, and about those of the columns."""
+        if reading.learners is None:
+            return reading
+        with_column = {str(column.resource_link_id) for column in reading.columns if column.resource_link_id}
+        excluded = {}
+        deleted = set()
+        for link in sorted(with_column.union(activities)):
+            try:
+                admitted = _learners(self._members(link))
+            except LtiServiceException as error:
+                if error.response.status_code == 404 and link not in with_column:
+                    deleted.add(link)
+            except LtiException, ValidationError:
+                continue
+            else:
+                excluded[link] = frozenset(reading.learners.keys() - admitted.keys())
+        return structs.replace(reading, excluded=excluded, deleted=frozenset(deleted))
 
     def columns(self) -> list[Column] | None:
         url = self._offered.line_items
-        if not url or self._is_write_only:
+        if not url or not self._may_read:
             return None
         listed = self._read(lambda: convert(list(self._grades().get_lineitems()), list[Column], strict=False))
         # Our access token must not go to another server.
@@ -110,7 +146,7 @@ class CourseServices:
 
     def results(self, column: str) -> dict[str, Result] | None:
         """Return a column's grades by user."""
-        if self._is_write_only:
+        if not self._may_read:
             return None
         line_item = LineItem().set_id(column)
         listed = self._read(lambda: convert(list(self._grades().get_grades(line_item)), list[_AgsResult], strict=False))
@@ -127,19 +163,25 @@ class CourseServices:
 
     def learners(self) -> dict[str, str] | None:
         """Return their names by user."""
-
-        def fetch() -> list[_Member]:
-            # The library's own function for members follows any number of pages.
-            pages = self._connector.get_paginated_data([MEMBERS_SCOPE], self._offered.members, accept=_MEMBERS_TYPE)
-            self.members = [member for page in pages for member in convert(page["body"], _Members).members]
-            return convert(self.members, list[_Member])
-
         if self._offered.members:
             # Grades don't depend on this list, so even a 500 doesn't stop them.
             with suppress(LtiException, ValidationError):
-                members = self._request(fetch)
-                return {str(member.user_id): for_display(member.name) for member in members if member.is_learner}
+                self.members = self._members()
+                return _learners(self.members)
         return None
+
+    def _members(self, link: str | None = None) -> list[dict[str, Any]]:
+        """Return the course's members, or the ones that can open an activity. Raises LtiException or ValidationError."""
+        url = self._offered.members or ""
+        if link:
+            url += f"{'&' if '?' in url else '?'}{urlencode({'rlid': link})}"
+
+        def fetch() -> list[dict[str, Any]]:
+            # The library's own function for members follows any number of pages.
+            pages = self._connector.get_paginated_data([MEMBERS_SCOPE], url, accept=_MEMBERS_TYPE)
+            return [member for page in pages for member in convert(page["body"], _Members).members]
+
+        return self._request(fetch)
 
     def send(self, column: str, user: str, score: Score, now_ms: int) -> int | None:
         """Send a score. If it's refused, return the HTTP status."""
@@ -158,6 +200,9 @@ class CourseServices:
             date = parse_date(refusal.headers.get("Date"))
             platform_ms = 1_000 * date.timestamp() if date else 0
             refusal = post(max(now_ms, platform_ms) + 1_000)
+        if refusal is not None and refusal.status_code == 401:
+            # Even a new access token was rejected, so this isn't about one student.
+            raise Unavailable("status 401", "unauthorized", 401)
         return None if refusal is None else refusal.status_code
 
     def set_maximum(self, column: str, points_max: int) -> bool:
@@ -184,9 +229,10 @@ class CourseServices:
         self._grades()
 
     @cached_property
-    def _connector(self) -> ServiceConnector:
+    def _connector(self) -> Connector:
         # An administrator may have taken scopes away since the last launch, and some platforms then refuse all.
         choices = [self._scopes] if self._is_write_only else [self._scopes, [SCORE_SCOPE]]
+        status = None
         for scopes in choices:
             try:
                 connector = self._platforms.connector(self._course)
@@ -194,14 +240,19 @@ class CourseServices:
             except Refused:
                 raise Unavailable("the platform isn't registered", "denied") from None
             except LtiServiceException as error:
-                if error.response.status_code not in (400, 401, 403):
+                status = error.response.status_code
+                if status == 404:
+                    # That's Moodle's answer if it can't fetch our keys.
+                    raise Unavailable("status 404 for an access token", "no_keys", status) from None
+                if status not in (400, 401, 403):
                     raise _outage(error.response) from None
             except (requests.RequestException, KeyError, TypeError) as error:
                 raise Unavailable(type(error).__name__) from None
             else:
-                self._scopes = scopes
+                is_narrowed = set(scopes).intersection(connector.granted_scopes) == {SCORE_SCOPE}
+                self._scopes = [SCORE_SCOPE] if is_narrowed else scopes
                 return connector
-        raise Unavailable("the platform gives us no access token", "denied")
+        raise Unavailable("the platform gives us no access token", "denied", status)
 
     def _grades(self) -> AssignmentsGradesService:
         connector = self._connector  # First, because this may narrow the scopes.
@@ -214,6 +265,7 @@ class CourseServices:
         except LtiServiceException as error:
             if error.response.status_code == 500:
                 raise _outage(error.response) from None
+            self.refusal_status = error.response.status_code
             return None
         except LtiException, ValidationError:
             return None
@@ -243,7 +295,13 @@ def _outage(answer: requests.Response) -> Unavailable:
     wait_s = float(retry_after) if retry_after.isdecimal() else 0
     if (until := parse_date(retry_after)) and (now := parse_date(answer.headers.get("Date"))):
         wait_s = (until - now).total_seconds()
-    return Unavailable(f"status {answer.status_code}", wait_s=wait_s)
+    return Unavailable(f"status {answer.status_code}", http_status=answer.status_code, wait_s=wait_s)
+
+
+def _learners(listed: list[dict[str, Any]]) -> dict[str, str]:
+    """Return their names by user. Raises ValidationError."""
+    members = convert(listed, list[_Member])
+    return {str(member.user_id): for_display(member.name) for member in members if member.is_learner}
 
 
 def _as_grade(score: Score) -> Grade:

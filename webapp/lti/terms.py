@@ -4,12 +4,12 @@ A reset keeps all of a course's IDs, so there are only signs of it. The teacher 
 """
 
 import math
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from datetime import UTC, datetime
 
 from webapp.classroom.model.events import Event, MemberListed, NewTermSuspected
 from webapp.classroom.model.state import ClassState
-from webapp.lti import comparison
+from webapp.lti import activities, comparison
 from webapp.lti.comparison import Reading
 from webapp.lti.launches import Launch
 
@@ -44,44 +44,81 @@ def suspect_start(state: ClassState, new_start_ms: int | None, now_ms: int) -> l
     platform = state.platform
     if platform.new_term_sign or platform.start_ms is None or new_start_ms is None:
         return []
-    is_in_use = state.people.students or overdue(state, now_ms)
     has_moved = new_start_ms - platform.start_ms >= START_MOVED_MS
-    return [NewTermSuspected("start_moved")] if is_in_use and has_moved else []
+    return [NewTermSuspected("start_moved")] if _is_in_use(state, now_ms) and has_moved else []
+
+
+def suspect_columns(state: ClassState, columns: Mapping[str, Collection[str]], now_ms: int) -> list[Event]:
+    """Return the event that asks the teacher, if an activity has a new column. ``columns`` has each one's URLs.
+
+    Moodle replaces them in a reset that removes all of the gradebook's items.
+    """
+    is_replaced = any(activities.has_replaced_column(state, link, urls) for link, urls in columns.items())
+    must_ask = is_replaced and _is_in_use(state, now_ms) and not state.platform.new_term_sign
+    return [NewTermSuspected("columns_replaced")] if must_ask else []
+
+
+def _is_in_use(state: ClassState, now_ms: int) -> bool:
+    return bool(state.people.students or overdue(state, now_ms))
 
 
 def suspect(state: ClassState, reading: Reading, now_ms: int, for_newcomer: bool = False) -> list[Event]:
-    """Return the event that asks the teacher, if the platform has lost most of our students or their grades.
+    """Return the event that asks the teacher, if the platform has lost our columns, or most students or grades.
 
     Only what happened since the teacher's latest choice counts, so they're never asked twice about the same loss.
     """
     if state.platform.new_term_sign:
         return []
+    if suspicion := suspect_columns(state, _columns_by_activity(state, reading), now_ms):
+        return suspicion
+
     people = state.people
     students = _student_users(state)
     lost, kept = comparison.lost_grades(state, reading)
-    if for_newcomer and reading.learners is None and reading.results and overdue(state, now_ms):
-        # Usually, a deleted column means nothing. But without a member list, it's the only trace of an emptied course.
+    # Usually, a deleted column means nothing. But without a member list, it's the only trace of an emptied course.
+    is_only_trace = for_newcomer and reading.learners is None and reading.results and overdue(state, now_ms)
+    if is_only_trace or _may_have_replaced_columns(state, reading):
         lost |= comparison.deleted_grades(state, reading)
     graded = students & {user for user, _ in lost | kept}
     # A grade doesn't show that its student was in the course. Moodle also accepts those of suspended students.
-    seen = {user for user in students if people.users_before_merges[user] in state.platform.seen_students}
+    seen_seqs = state.platform.seen_students
+    seen = {user for user in students if people.users_before_merges[user] in seen_seqs}
+    just_seen = {user for user in seen if seen_seqs[people.users_before_merges[user]] > reading.seq}
     # Before the first deadline, a single student who leaves was probably the teacher's test.
     gone_min = 1 if overdue(state, now_ms) else 2
 
     def are_gone(users: set[str], remaining: Collection[str]) -> bool:
         return len(users.difference(remaining)) >= max(gone_min, GONE_SHARE * len(users))
 
-    if reading.learners is not None and are_gone(seen, reading.learners):
+    if reading.learners is not None and are_gone(seen, just_seen.union(reading.learners)):
         return [NewTermSuspected("students_gone")]
     if are_gone(graded, {user for user, _ in kept}):
         return [NewTermSuspected("grades_gone")]
     return []
 
 
+def _columns_by_activity(state: ClassState, reading: Reading) -> dict[str, list[str]]:
+    """Return the URLs of each activity's columns, unless a launch has said more about it since the reading began."""
+    by_activity: dict[str, list[str]] = {}
+    for column in reading.columns:
+        link = str(column.resource_link_id)
+        if column.resource_link_id and state.platform.activity_seqs.get(link, 0) <= reading.seq:
+            by_activity.setdefault(link, []).append(column.id)
+    return by_activity
+
+
+def _may_have_replaced_columns(state: ClassState, reading: Reading) -> bool:
+    """Version 3.1 didn't log the activity of a column. Any blank one may replace those that it has written to."""
+    written = {column for _, column in state.grades.deliveries}
+    of_known_activities = {activity.column for activity in state.platform.activities.values()}
+    has_blank = any(not column.resource_id and column.id not in written for column in reading.columns)
+    return reading.is_listed and has_blank and written.isdisjoint(of_known_activities)
+
+
 def newly_listed(state: ClassState, reading: Reading) -> list[Event]:
     """Return the events that note who is still in the course after the teacher's choice, so that they can be missed."""
     listed = {state.people.users_before_merges[user] for user in _student_users(state) if reading.is_enrolled(user)}
-    return [MemberListed(member_id) for member_id in sorted(listed - state.platform.seen_students)]
+    return [MemberListed(member_id) for member_id in sorted(listed - state.platform.seen_students.keys())]
 
 
 def _student_users(state: ClassState) -> set[str]:

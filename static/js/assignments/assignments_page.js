@@ -67,17 +67,29 @@ function draw(sheet) {
     (a, b) => isOver(a) - isOver(b) || Math.abs(a.due_ms - now_ms) - Math.abs(b.due_ms - now_ms),
   );
   sorted.sort((a, b) => Number(b.chapter === activity) - Number(a.chapter === activity));
-  const lacksActivity = activity && sorted.length > 0 && sorted[0]?.chapter !== activity;
+  const missing = whyActivityIsMissing(sheet);
+  const openings_ms = sheet.closed.flatMap(({ opens_ms }) => opens_ms ?? []);
+  const next = openings_ms.length ? t("assignment.next_opens", { at: moment(Math.min(...openings_ms)) }) : "";
+  const hint = missing ? "" : next || (sorted.length ? "" : t("assignment.none"));
   const live = urlOf(`class/${id}/live`);
   setText(byId("class-title"), sheet.title);
   show(
     html`${identity(sheet)}
       ${sheet.is_taught ? html`<p class="card small accent row notice"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
-      ${lacksActivity ? html`<p class="card small accent row notice">${t("assignment.not_assigned")}</p>` : nothing}
-      ${sorted.length ? sorted.map((assignment) => card(assignment, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}
+      ${missing ? html`<p class="card small accent row notice">${missing}</p>` : nothing}
+      ${sorted.map((assignment) => card(assignment, now_ms))}${hint ? html`<p class="lead">${hint}</p>` : nothing}
       ${lectureList(sheet)}${about(sheet)}`,
     byId("assignments"),
   );
+}
+
+/** Say why the chapter of the platform's activity isn't in the list, or return "". @param {AssignmentSheet} sheet */
+function whyActivityIsMissing({ assignments, closed }) {
+  const isActivity = (/** @type {{ chapter: string }} */ { chapter }) => chapter === activity;
+  if (!activity || assignments.some(isActivity)) return "";
+  const opens_ms = closed.find(isActivity)?.opens_ms;
+  if (opens_ms) return t("assignment.activity_opens", { at: moment(opens_ms) });
+  return t(opens_ms === null ? "refused.not_open" : "assignment.not_assigned");
 }
 
 /** Return a button for each student who was in this browser before. @param {string} style */

@@ -20,7 +20,7 @@ import { addSignIn, classesAs, removeSignIns } from "../lib/sign_ins.js";
 import { table } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { deadlineOf, deadlineText } from "./deadlines.js";
+import { deadlineOf, deadlineText, openingOf } from "./deadlines.js";
 
 /** @param {ItemResult} result */
 const canBeCounted = ({ is_late, word }) => is_late && word !== "wrong";
@@ -249,15 +249,16 @@ export class ClassDialogs {
       <button class="button" name="step" value="choose">${label}</button></form>`;
   }
 
-  /** Edit an assignment's deadline and optional items, or withdraw it. @param {ChapterSummary} chapter */
-  assignment({ id, title, assigned, extras, due_ms, number }) {
+  /** Edit an assignment's dates and optional items, or withdraw it. @param {ChapterSummary} chapter */
+  assignment({ id, title, assigned, extras, due_ms, opens_ms, number }) {
     const { boot, requests } = this.page;
     const localDeadline = deadlineText(due_ms ?? 0);
     const save = (/** @type {FormData} */ fields) => {
       const typed = String(fields.get("due"));
       const chosen_ms = deadlineOf(typed);
+      const dates = { due_ms: chosen_ms, opens_ms: openingOf(String(fields.get("opens"))) };
       const assign = () =>
-        this.send({ type: "assign", chapter: id, due_ms: chosen_ms, extras: fields.getAll("extra").map(String) });
+        this.send({ type: "assign", chapter: id, ...dates, extras: fields.getAll("extra").map(String) });
       if (typed === localDeadline || chosen_ms > this.page.summary.now_ms) void assign();
       else this.dialog.confirm(t("assignment.past"), t("assignment.past_about", { at: moment(chosen_ms) }), assign);
     };
@@ -269,8 +270,10 @@ export class ClassDialogs {
       t("assignment.of", { title }),
       () => html`<form class="form" @submit=${onFields(save)}>
         <p>${t("assignment.has", { lessons: count("lesson"), questions: count("question") })}${count("tickets") ? ` ${t("assignment.has_tickets")}` : ""}</p>
-        <label class="form-field">${t("assignment.deadline")}<input name="due" type="datetime-local" required value=${localDeadline}>
-          <small>${t("assignment.deadline_about")} ${number || !count("question") ? "" : t("assignment.own_questions")}</small></label>
+        <div class="form-field"><div class="row dates">
+          <label class="form-field">${t("assignment.opening")}<input name="opens" type="datetime-local" value=${opens_ms ? deadlineText(opens_ms) : ""}></label>
+          <label class="form-field">${t("assignment.deadline")}<input name="due" type="datetime-local" required value=${localDeadline}></label></div>
+          <small>${t("assignment.opening_about")} ${t("assignment.deadline_about")} ${number || !count("question") ? "" : t("assignment.own_questions")}</small></div>
         ${this.lateWork(id)}
         ${extras.length ? html`<fieldset><legend>${t(number ? "assignment.extras" : "assignment.own_extras")}</legend>${extras.map(extra)}</fieldset>` : nothing}
         ${boot.has_lti ? copyField("lti-parameter", t("lti.parameter"), `chapter=${requests.id}.${id}`, t("lti.parameter_about")) : nothing}

@@ -254,12 +254,14 @@ class ClassPage {
 
   /** @param {ChapterSummary} chapter */
   assignmentCell(chapter) {
-    const { id, due_ms } = chapter;
+    const { id, due_ms, opens_ms } = chapter;
     if (due_ms === null)
       return button(t("assignment.assign"), () => this.send(assignForWeek(id, this.summary.now_ms)), "small wraps");
     const isOver = due_ms < this.summary.now_ms;
     const label = `${t(isOver ? "assignment.was_due" : "assignment.due", { at: day(due_ms) })}…`;
-    return button(label, () => this.dialogs.assignment(chapter), isOver ? "small wraps" : "small wraps tinted");
+    const opening = html`<small>${t("assignment.opens", { at: day(opens_ms) })}</small>`;
+    return html`${button(label, () => this.dialogs.assignment(chapter), isOver ? "small wraps" : "small wraps tinted")}
+      ${opens_ms > this.summary.now_ms ? opening : nothing}`;
   }
 
   /** @param {ChapterSummary} chapter */

@@ -14,20 +14,15 @@ import { t } from "../lib/words.js";
 /** How often to load the report if the class doesn't change. Each time, the server reads the platform. */
 const IDLE_MS = 300_000;
 const OUTAGE_MS = 15_000;
+/** Nothing gets through to the platform. Any other problem would only be a consequence. */
+const FAILURES = ["unreachable", "denied", "no_keys", "unauthorized"];
 /** Longer lists of names start closed. */
 const NAMES_SHOWN = 8;
 const NAMES_IN_LINE = 3;
 
+const NO_FINDINGS = { differences: [], warnings: [], notes: [], not_opened: [] };
 /** For a connected class on a site that no longer has any platform. @type {GradebookReport} */
-const UNREGISTERED = {
-  status: "denied",
-  checked_ms: null,
-  is_checking: false,
-  differences: [],
-  warnings: [],
-  notes: [],
-  not_opened: [],
-};
+const UNREGISTERED = { ...NO_FINDINGS, status: "denied", http_status: null, checked_ms: null, is_checking: false };
 
 /** @param {Iterable<string>} texts */
 const listOf = (texts) => new Intl.ListFormat(document.documentElement.lang).format(texts);
@@ -52,7 +47,7 @@ export class Gradebook {
       return;
     }
     const { report, loaded } = this;
-    const isDown = report?.status === "unreachable" || report?.status === "denied";
+    const isDown = FAILURES.includes(report?.status ?? "");
     const isOld = summary.now_ms - loaded.ms > (isDown ? OUTAGE_MS : IDLE_MS);
     const isCurrent = report && !report.is_checking && seq === loaded.seq && !isOld;
     if (isCurrent || this.isLoading) return;
@@ -77,7 +72,7 @@ export class Gradebook {
     const { report } = this;
     // The question about a new term has its own notice.
     if (!report || report.status === "not_connected" || report.status === "new_term") return nothing;
-    const needsTeacher = ["unreachable", "denied"].includes(report.status) || this.problems(report).length > 0;
+    const needsTeacher = FAILURES.includes(report.status) || this.problems(report).length > 0;
     const open = () => this.dialog.open(t("gradebook.title"), () => this.details());
     return html`<p id="gradebook" class="card small row notice ${needsTeacher ? "accent" : ""}">
       <span>${this.headline(report)}${this.absent(report)} <small class="soft">${checked(report)}</small></span>
@@ -91,7 +86,7 @@ export class Gradebook {
 
   /** @param {GradebookReport} report */
   headline(report) {
-    if (report.status !== "differs") return t(`gradebook.status.${report.status}`);
+    if (report.status !== "differs") return t(`gradebook.status.${report.status}`, { status: report.http_status ?? 0 });
     const problems = this.problems(report);
     if (problems.length === 0) return t("gradebook.sending");
     const more = problems.length > 2 ? [t("gradebook.more", {}, problems.length - 2)] : [];
@@ -120,8 +115,10 @@ export class Gradebook {
   details() {
     const { report } = this;
     if (!report || report.status === "not_connected") return nothing;
-    const { status, warnings, differences, notes, not_opened } = report;
-    const hasAdvice = ["unreachable", "denied", "unverified"].includes(status);
+    const { status } = report;
+    const hasFailed = FAILURES.includes(status);
+    const { warnings, differences, notes, not_opened } = hasFailed ? NO_FINDINGS : report;
+    const hasAdvice = hasFailed || status === "unverified";
     const columnParts = (/** @type {readonly ColumnNote[]} */ all) =>
       groups(all, ({ reason }) => reason).map((group) => this.columnPart(group));
     const absent = () =>

@@ -1,6 +1,6 @@
 /** A teacher's forms in a learning platform's frame (templates/lti/teachers). */
 
-import { deadlineOf, deadlineText } from "../assignments/deadlines.js";
+import { deadlineOf, deadlineText, openingOf } from "../assignments/deadlines.js";
 import { readBoot } from "../lib/boot.js";
 import { moment } from "../lib/class_requests.js";
 import { byId, showProblem } from "../lib/dom.js";
@@ -24,18 +24,29 @@ function suggested(due_ms, earlier_ms) {
   return earlier.setDate(earlier.getDate() + Math.round((due_ms - earlier_ms) / DAY_MS));
 }
 
-/** Show a deadline while its chapter is picked, and send it in ms. @param {Element} deadline */
+/** Suggest a deadline, and send it in ms. @param {Element} deadline */
 function startDeadline(deadline) {
   const [shown, sent] = deadline.querySelectorAll("input");
-  const pick = deadline.parentElement?.querySelector("[name=chapter]");
   shown.value = deadlineText(suggested(Number(sent.value), Number(shown.dataset.earlierMs)));
   shown.min = deadlineText(now_ms);
-  const update = () => {
-    shown.disabled = pick instanceof HTMLInputElement && !pick.checked;
-    deadline.toggleAttribute("hidden", shown.disabled);
-    sent.value = String(deadlineOf(shown.value));
-  };
-  shown.form?.addEventListener("input", update);
+  onInput(shown, () => (sent.value = String(deadlineOf(shown.value))));
+}
+
+/** Show a chapter's dates while it's picked, and send its opening date in ms. @param {Element} dates */
+function startDates(dates) {
+  const [opening, sent, deadline] = dates.querySelectorAll("input");
+  const pick = dates.parentElement?.querySelector("[name=chapter]");
+  onInput(opening, () => {
+    opening.disabled = deadline.disabled = pick instanceof HTMLInputElement && !pick.checked;
+    dates.toggleAttribute("hidden", opening.disabled);
+    opening.max = deadline.value;
+    sent.value = String(openingOf(opening.value));
+  });
+}
+
+/** Call a function now, and whenever anything in a field's form changes. @param {HTMLInputElement} field @param {() => void} update */
+function onInput(field, update) {
+  field.form?.addEventListener("input", update);
   update();
 }
 
@@ -48,7 +59,7 @@ function spaceDeadlines(form) {
   /** @type {Set<EventTarget | null>} */
   const edited = new Set();
   /** @type {NodeListOf<HTMLInputElement>} */
-  const fields = form.querySelectorAll("[type=datetime-local]");
+  const fields = form.querySelectorAll(".deadline [type=datetime-local]");
   const first = fields[0]?.value;
   /** @param {Event} event */
   const update = ({ target }) => {
@@ -98,6 +109,7 @@ for (const form of document.forms) {
   });
 }
 for (const deadline of document.querySelectorAll(".deadline")) startDeadline(deadline);
+for (const dates of document.querySelectorAll(".dates")) startDates(dates);
 for (const form of document.forms) spaceDeadlines(form);
 for (const time of document.querySelectorAll("time")) time.textContent = moment(Number(time.dataset.ms));
 document.forms.namedItem("deep-link")?.submit();

@@ -1,4 +1,4 @@
-"""A learning platform that answers as the Moodle of ``data/moodle_messages.json`` does.
+"""A learning platform that answers as the Moodle of ``data/moodle_messages*.json`` does.
 
 It shares no code with the product or its LTI library. ``model.Site`` has what teachers can do there.
 
@@ -63,6 +63,10 @@ class Moodle(Site):
         self.fetch_keys: Callable[[str], Any] = lambda url: requests.get(url).json()
         # While this is set, every request gets 503.
         self.is_down = False
+        # Some web servers don't pass the Authorization header on.
+        self.drops_authorization = False
+        # With "HTTP security", it can't fetch a tool's keys.
+        self.blocks_tools = False
         # This runs before each request, and can answer it as another platform would.
         self.intercept: Callable[[], Any] = lambda: None
         # This many of the next scores are handled, but their connection ends without an answer.
@@ -146,6 +150,7 @@ class Moodle(Site):
     # Launches
 
     def claims(self, user: User, activity: Activity, as_student: bool = False) -> Json:
+        assert activity.can_open(user, self.now()), f"{user.name} can't open {activity.title}"
         return activity_claims(self.urls, user, activity, as_student)
 
     def deep_linking_claims(self, user: User, course: Course, tool: Tool) -> Json:

@@ -1,6 +1,7 @@
 """What Moodle stores, and what its administrator and its teachers can do to that."""
 
 import json
+import math
 import secrets
 from collections import defaultdict
 from collections.abc import Callable
@@ -11,6 +12,7 @@ from typing import Any, Literal
 from tests.support.data import DATA
 
 RECORDED = json.loads((DATA / "moodle_messages.json").read_text(encoding="utf-8"))
+RECORDED_LATER = json.loads((DATA / "moodle_messages_2.json").read_text(encoding="utf-8"))
 RECORDED_URL = "https://moodle.example.org"
 
 SPEC = "https://purl.imsglobal.org/spec"
@@ -84,13 +86,26 @@ class Column:
     tool: Tool
     label: str
     maximum: float
-    resource_id: str = ""
+    resource_id: str | None = ""
     tag: str = ""
     activity_id: str | None = None
+    # Then ``maximum`` is its number of steps.
+    is_scale: bool = False
     grades: dict[str, Grade] = field(default_factory=dict)
 
     def points(self, user: User) -> float | None:
         return self.grades.get(user.id, Grade()).points
+
+    def grade_for(self, points: float, maximum: float) -> float:
+        """Return what a score becomes here. A scale begins at its step 1."""
+        scaled = min(round(points * self.maximum / maximum, 5), self.maximum)
+        return max(1, round(scaled)) if self.is_scale else scaled
+
+    def use_scale(self, steps: int) -> None:
+        """Set the activity's grade type to a scale. Moodle only allows that without grades."""
+        assert not any(grade.points is not None for grade in self.grades.values())
+        self.maximum = steps
+        self.is_scale = True
 
     def rescale(self, maximum: float) -> None:
         for grade in self.grades.values():
@@ -109,6 +124,21 @@ class Activity:
     url: str | None = None
     column: Column | None = None
     opens_window: bool = False
+    is_hidden: bool = False
+    # Its restrictions: the IDs of a group's users, and the times from and until which it's available.
+    group: frozenset[str] | None = None
+    from_s: float = 0
+    until_s: float = math.inf
+
+    def is_available(self, user: User, now_s: float) -> bool:
+        """Return True if the member list has someone for this activity. Hiding it leaves out no one."""
+        if self.course.roles.get(user.id) != "student":
+            return True
+        return (self.group is None or user.id in self.group) and self.from_s <= now_s < self.until_s
+
+    def can_open(self, user: User, now_s: float) -> bool:
+        is_hidden = self.is_hidden and self.course.roles.get(user.id) == "student"
+        return self.is_available(user, now_s) and not is_hidden
 
 
 class Site:
@@ -186,6 +216,17 @@ class Site:
         for user_id, role in list(course.roles.items()):
             if unenroll and role == "student":
                 self.unenroll(course, self.users[user_id])
+
+    def remove_grade_items(self, course: Course) -> None:
+        """Reset a course with "Remove all items and categories". Each activity gets a blank column."""
+        for column in self.columns_of(course):
+            del self.columns[column.id]
+        # The course's total is new, too.
+        self.next_id("column")
+        for activity in self.activities_of(course):
+            if activity.column:
+                column = replace(activity.column, id=self.next_id("column"), resource_id=None, tag="", grades={})
+                activity.column = self.columns[column.id] = column
 
     def enroll(self, course: Course, user: User, role: Role = "student") -> None:
         course.roles[user.id] = role

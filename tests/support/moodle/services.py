@@ -59,6 +59,8 @@ def _refuse(status: int, reason: str) -> NoReturn:
 
 
 def _bearer() -> str:
+    if moodle().drops_authorization:
+        return ""
     return request.headers.get("Authorization", "").removeprefix("Bearer ")
 
 
@@ -133,6 +135,8 @@ def _registration_fault(wanted: Json) -> str | None:
 def access_token() -> Response:
     if request.form["grant_type"] != "client_credentials":
         return _answer({"error": "unsupported_grant_type"}, "text/html", 400)
+    if moodle().blocks_tools:
+        return _answer("", "text/html", 404)
     try:
         tool, _ = moodle().verify(request.form["client_assertion"], client_claim="sub")
     except JoseError, LookupError, OSError:
@@ -197,7 +201,7 @@ def _line_item(column: Column) -> Json:
         "id": moodle().urls.column(column),
         "label": column.label,
         "scoreMaximum": column.maximum,
-        "resourceId": column.resource_id,
+        **({} if column.resource_id is None else {"resourceId": column.resource_id}),
         "tag": column.tag,
         **link,
     }
@@ -280,8 +284,8 @@ def _save_score(column: Column, score: Json) -> int:
     if grade.is_overridden:
         return 200
     if has_points and score["gradingProgress"] == "FullyGraded":
-        scaled = round(score["scoreGiven"] * column.maximum / (score["scoreMaximum"] or column.maximum), 5)
-        grade = Grade(min(scaled, column.maximum), int(moodle().now()), score.get("comment", ""))
+        points = column.grade_for(score["scoreGiven"], score["scoreMaximum"] or column.maximum)
+        grade = Grade(points, int(moodle().now()), score.get("comment", ""))
     else:
         grade = Grade()
     column.grades[score["userId"]] = grade
@@ -293,6 +297,11 @@ def members(course_id: str, tool_id: str) -> Response:
     course, tool = _authorize(course_id, READ_MEMBERS, tool_id=tool_id)
     roles = dict(course.roles)
     active = [moodle().users[user_id] for user_id in roles if user_id not in course.suspended]
+    if "rlid" in request.args:
+        activity = moodle().activities.get(request.args["rlid"])
+        if activity is None:
+            _refuse(404, "Not Found")
+        active = [user for user in active if activity.is_available(user, moodle().now())]
     listed = [
         {
             "status": "Active",

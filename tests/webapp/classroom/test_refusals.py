@@ -91,6 +91,7 @@ def managing_chapters(hall: Hall) -> Examples:
     yield c.Assign("c1", 0), "unknown_chapter"
     yield c.Assign("quorums", 0, ("challenge-unknown",)), "unknown_item"
     yield c.CountLateWork("quorums", ()), "not_assigned"
+    yield c.Assign("quorums", 0, opens_ms=1), "opens_after_deadline"
     yield c.Assign(save(hall), 0), "nothing_to_assign"
 
     hall.teach(c.DeleteChapter("c1"))

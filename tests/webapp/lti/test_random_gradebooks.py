@@ -3,6 +3,7 @@
 With ``-s``, this prints what the histories have reached.
 """
 
+import math
 import sys
 from collections import Counter
 from collections.abc import Iterable
@@ -75,6 +76,7 @@ class RandomCourse(RuleBasedStateMachine):
         # The courses that have lost students or grades since the teacher's choice. Only there may we ask again.
         self.doubtful: set[Course] = set()
         self.missing: set[str] = set()
+        self.are_services_down = False
 
     def teardown(self) -> None:
         with self.exits:
@@ -96,7 +98,8 @@ class RandomCourse(RuleBasedStateMachine):
         for weeks, chapter in enumerate(CHAPTERS, 1):
             self.known.assign(chapter, weeks * 7 * DAY_S)
 
-        self.teachers_page().connect(self.known.token)
+        page = self.teachers_page().connect(self.known.token)
+        assert ("doesn’t tell us who may open" if is_manual else "Hiding an activity") in page.text
         self.note_connection()
         for chapter in CHAPTERS[len(self.activities) :]:
             self.add_activity(chapter)
@@ -162,30 +165,41 @@ class RandomCourse(RuleBasedStateMachine):
     # Students
 
     def launch(self, student: User, activity: Activity) -> bool:
-        """Enroll a student, and return True if they get in."""
+        """Return True if a student gets in."""
         self.moodle.is_down = False
-        self.moodle.enroll(self.course, student)
         answer = self.campus.launch(self.moodle.claims(student, activity))
         if self.course in self.classes:
             self.known.opened.add(activity)
         if answer.status_code != 303:
-            assert "to open this activity once" in answer.text
+            is_doubt = "to open this activity once" in answer.text
+            assert is_doubt or (answer.status_code == 503 and self.are_services_down), answer.text
             return False
         address, token = answer.location.split("#student=")
         assert address == f"/class/{self.known.id}/frame?chapter={chapter_of(activity)}"
         self.known.students[student] = token
+        if self.course not in self.doubtful:
+            expected = [chapter for chapter in CHAPTERS if self.known.should_get(self.course, chapter, student)]
+            assert self.known.chapters_of(student) == expected
         return True
 
+    def arrive(self, student: User) -> list[Activity]:
+        """Enroll a student, and return the activities that they can open a few seconds later."""
+        self.moodle.enroll(self.course, student)
+        self.wait(5)
+        return [activity for activity in self.activities if activity.can_open(student, self.moodle.now())]
+
     def newcomer_must_wait(self) -> None:
-        if self.activities:
-            assert not self.launch(self.moodle.ben, self.activities[-1]), "a student got into another term's class"
+        if activities := self.arrive(self.moodle.ben):
+            assert not self.launch(self.moodle.ben, activities[-1]), "a student got into another term's class"
             self.reached["newcomer waits"] += 1
 
     @rule(who=PLACES, where=PLACES)
     def open_activity(self, who: int, where: int) -> None:
         if not self.activities:
             self.add_activity(pick(CHAPTERS, where))
-        self.enter(pick(self.people, who), pick(self.activities, where))
+        student = pick(self.people, who)
+        if activities := self.arrive(student):
+            self.enter(student, pick(activities, where))
 
     def enter(self, student: User, activity: Activity) -> None:
         if not self.launch(student, activity):
@@ -198,7 +212,12 @@ class RandomCourse(RuleBasedStateMachine):
         student, (chapter, key) = pick(self.people, who), pick(WORK, what)
         if student not in self.known.students:
             self.open_activity(who, what)
+        if student not in self.known.students:
+            return
         path = f"assignments/{chapter}/{key}"
+        if chapter not in self.known.chapters_of(student):
+            self.check_refusal(student, path)
+            return
         if key == MY_QUESTION:
             question = self.known.ask("GET", path, student=student)
             proof = {"type": "choice", "choice": question["choice"] or pick(question["card"]["choices"][:2], answer)[0]}
@@ -206,8 +225,18 @@ class RandomCourse(RuleBasedStateMachine):
             proof = solution(key)
         assert self.known.ask("POST", path, {"proof": proof}, student)["receipt"]
         self.known.handed_in.add((student, chapter))
+        if self.course in self.classes and student.id in self.course.roles.keys() - self.course.suspended:
+            self.known.earned_in.setdefault((student, chapter), self.known.admitting(self.course, chapter, student))
         if then:
             getattr(self, then)()
+
+    def check_refusal(self, student: User, path: str) -> None:
+        headers = {"Authorization": f"Bearer {self.known.students[student]}"}
+        proof = {"proof": {"type": "choice", "choice": "A"}}
+        for method in ("GET", "POST"):
+            answer = self.campus.send(method, f"/classes/{self.known.id}/{path}", json=proof, headers=headers)
+            assert (answer.status_code, "not_open" in answer.text) == (403, True)
+        self.reached["hand-in refused"] += 1
 
     @rule(who=PLACES, change=st.sampled_from(["unenroll", "suspend"]))
     def leave_or_return(self, who: int, change: str = "unenroll") -> None:
@@ -217,6 +246,7 @@ class RandomCourse(RuleBasedStateMachine):
             self.doubtful.add(self.course)
         elif self.is_manual:
             # Without a member list, only their launch says that they're back.
+            self.lift_restrictions(where=0)
             self.open_activity(who, 0)
         else:
             self.moodle.enroll(self.course, student)
@@ -235,6 +265,7 @@ class RandomCourse(RuleBasedStateMachine):
         if not page.offers("add"):
             self.answer_question()
             page = self.campus.page(claims)
+        assert "Hiding an activity in Moodle doesn’t hide its chapter" in page.text
         self.moodle.save_deep_link(self.course, self.tool, page.pick(chapter))
 
     @precondition(lambda self: 0 < len(self.activities) < 4)
@@ -274,6 +305,49 @@ class RandomCourse(RuleBasedStateMachine):
     def move_deadline(self, chapter: str, in_s: int) -> None:
         self.known.assign(chapter, in_s)
 
+    @precondition(lambda self: self.activities)
+    @rule(where=PLACES)
+    def use_scale(self, where: int) -> None:
+        column = pick(self.columns, where)
+        if not column.grades:
+            column.use_scale(steps=3)
+
+    # Who can open what
+
+    @rule(chapter=st.sampled_from(CHAPTERS), in_s=st.sampled_from([HOUR_S, 5 * DAY_S]))
+    def set_opening_date(self, chapter: str, in_s: int) -> None:
+        self.known.assign(chapter, 7 * DAY_S, opens_in_s=in_s)
+
+    @precondition(lambda self: self.activities)
+    @rule(where=PLACES, who=st.sets(PLACES, max_size=2))
+    def restrict_to_group(self, where: int, who: set[int]) -> None:
+        pick(self.activities, where).group = frozenset(pick(self.people, place).id for place in who)
+
+    @precondition(lambda self: 0 < len(self.activities) < 4)
+    @rule(where=PLACES, who=PLACES)
+    def split_into_groups(self, where: int, who: int) -> None:
+        """Give one student their own activity, and everyone else another."""
+        original = pick(self.activities, where)
+        copy = self.moodle.duplicate(original)
+        copy.group = frozenset({pick(self.people, who).id})
+        original.group = frozenset(self.moodle.users) - copy.group
+
+    @precondition(lambda self: self.activities)
+    @rule(where=PLACES, end=st.sampled_from(["from_s", "until_s"]), in_s=st.sampled_from([0, 5 * DAY_S]))
+    def restrict_by_date(self, where: int, end: str, in_s: int) -> None:
+        setattr(pick(self.activities, where), end, self.moodle.now() + in_s)
+
+    @precondition(lambda self: self.activities)
+    @rule(where=PLACES)
+    def hide_activity(self, where: int) -> None:
+        pick(self.activities, where).is_hidden = True
+
+    @rule(where=PLACES)
+    def lift_restrictions(self, where: int) -> None:
+        if self.activities:
+            activity = pick(self.activities, where)
+            activity.group, activity.from_s, activity.until_s, activity.is_hidden = None, 0, math.inf, False
+
     # Terms
 
     @rule(is_import=st.booleans(), choice=CHOICES)
@@ -304,18 +378,23 @@ class RandomCourse(RuleBasedStateMachine):
     @rule(
         moves_date=st.booleans(),
         unenrolls=st.booleans(),
+        removes_items=st.booleans(),
         meanwhile=st.lists(
             st.sampled_from(["wait", "restart", "go_down", "practice", "come_in_outage", "replace_activities"]),
             max_size=3,
         ),
         choice=CHOICES,
     )
-    def reset_course(self, moves_date: bool, unenrolls: bool, meanwhile: list[str], choice: Choice) -> None:
+    def reset_course(
+        self, moves_date: bool, unenrolls: bool, meanwhile: list[str], choice: Choice, removes_items: bool = False
+    ) -> None:
         """End a term. Until the teacher's choice, no one gets in, and no grade comes back."""
+        self.lift_restrictions(where=0)
         self.open_activity(0, 0)
         # A reset only leaves a trace if a grade of ours had arrived. No one has locked or overridden this student's.
         latecomer = self.moodle.add_user(f"Latecomer {len(self.moodle.users)}")
         latecomer.id_number = f"S-{latecomer.id}"
+        self.arrive(latecomer)
         self.enter(latecomer, self.activities[0])
         for chapter in CHAPTERS:
             self.move_deadline(chapter, -1)
@@ -323,6 +402,10 @@ class RandomCourse(RuleBasedStateMachine):
 
         later = datetime.fromisoformat(self.course.start or self.today) + timedelta(weeks=20)
         self.moodle.reset_course(self.course, later.isoformat() if moves_date else None, unenrolls)
+        if removes_items:
+            self.known.opened.update(filter(self.known.can_find, self.activities))
+            self.moodle.remove_grade_items(self.course)
+            self.reached["reset, new columns"] += 1
         # This student takes the course again.
         self.moodle.enroll(self.course, self.moodle.dev)
         for step in meanwhile:
@@ -344,8 +427,10 @@ class RandomCourse(RuleBasedStateMachine):
 
     def come_in_outage(self) -> None:
         """Moodle shows its pages, but its services don't answer."""
+        self.are_services_down = True
         with patch.object(self.moodle, "intercept", lambda: abort(503) if "services" in request.path else None):
             self.newcomer_must_wait()
+        self.are_services_down = False
 
     def replace_activities(self) -> None:
         """Empty the course, and restore a backup into it. The lost grades' columns are gone, too."""
@@ -387,6 +472,8 @@ class RandomCourse(RuleBasedStateMachine):
         self.reached["lost answer"] += to_lose - self.moodle.answers_to_lose
         self.reached.update(f"status {exchange.status}" for exchange in self.moodle.exchanges)
         missing = {exchange.path for exchange in self.moodle.exchanges if exchange.status == 404}
+        # The member list has one path for all activities.
+        missing = {path for path in missing if not path.endswith("/memberships")}
         assert not missing & self.missing, "we still ask for a deleted column"
         self.missing |= missing
         for score in self.moodle.scores:
@@ -489,6 +576,9 @@ def test_a_year_in_which_everything_happens(is_manual: bool) -> None:
         course.become_quiet()
 
         course.add_activity("c1")
+        course.reset_course(
+            moves_date=False, unenrolls=False, removes_items=True, meanwhile=["wait"], choice="new_term"
+        )
         course.reset_course(moves_date=False, unenrolls=False, meanwhile=["come_in_outage", "practice"], choice="go_on")
         course.reset_course(moves_date=True, unenrolls=True, meanwhile=["replace_activities"], choice="new_term")
         course.copy_course(is_import=is_manual, choice="new_term")
@@ -497,8 +587,33 @@ def test_a_year_in_which_everything_happens(is_manual: bool) -> None:
 
     cells = {"points", "zero", "empty", "hidden", "overridden", "locked", "refused" if is_manual else "not_enrolled"}
     faults = {"lost answer", "status 400", "status 409", "status 500", "status 503"}
-    changes = {"two_columns", "no_column", "reset, same date", "reset, new date"}
+    changes = {"two_columns", "no_column", "reset, same date", "reset, new date", "reset, new columns"}
     assert not (cells | faults | changes) - set(+course.reached)
+
+
+@pytest.mark.slow
+def test_a_term_with_groups_dates_a_hidden_activity_and_a_scale() -> None:
+    course = RandomCourse(Counter())
+    with course.exits:
+        course.begin(is_manual=False)
+        course.use_scale(where=1)
+        course.split_into_groups(where=0, who=1)
+        course.set_opening_date("c1", HOUR_S)
+        course.open_activity(who=2, where=0)
+        course.hand_in(who=2, what=1)
+        course.become_quiet()
+
+        course.wait()
+        course.hand_in(who=0, what=2)
+        course.hand_in(who=0, what=3, then="go_down")
+        course.restrict_by_date(where=0, end="until_s", in_s=0)
+        course.hide_activity(where=1)
+        for chapter in CHAPTERS:
+            course.move_deadline(chapter, -1)
+        course.teardown()
+
+    cells = {"closed", "closed, points stay", "other group's column", "recalculated", "hand-in refused"}
+    assert not cells - set(+course.reached)
 
 
 @pytest.mark.slow

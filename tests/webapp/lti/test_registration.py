@@ -132,7 +132,7 @@ def test_every_worker_knows_a_platform_until_it_is_removed(worker: Worker, moodl
         assert (tool.deep_link_url, len(tool.scopes), tool.gets_names) == (f"{SITE}/lti/launch", 5, True)
         assert set(tool.custom) == {"context_history", "course_start"}
         assert "privacy-platform" in other.get(f"{SITE}/privacy").text
-        assert other.doctor() == ["OK"]
+        assert other.doctor() == ["OK", "NOTE"]
         assert other.platforms.verify(id_token(moodle, tool))
         with pytest.raises(Refused):
             other.platforms.verify(id_token(moodle, tool, **{f"{CLAIM}deployment_id": "another"}))
@@ -150,7 +150,7 @@ def test_registration_by_hand_works_next_to_it(moodle: Moodle, tmp_path: Path) -
     manual = moodle.add_tool(f"{SITE}/")
     with closing(Worker(tmp_path, **register(tmp_path, moodle.settings(manual)))) as worker:
         worker.register(moodle)
-        assert worker.doctor() == ["OK", "OK"]
+        assert worker.doctor() == ["OK", "NOTE"] * 2
         assert "lti.toml" in worker.run("remove", moodle.url, manual.client_id, "--yes").stderr
 
 

@@ -88,6 +88,8 @@ class Faculty:
         self.do(commands.Assign("quorums", self.classes.wall_ms() - 20 * terms.WEEK_MS))
         self.send_grades()
         assert self.moodle.grade(activities[0], self.moodle.fay) == 0
+        # A newcomer wouldn't wait for another reading so soon.
+        self.campus.now_s += 5
         return activities
 
     def send_grades(self) -> None:
@@ -116,17 +118,18 @@ def test_picked_chapters_are_assigned_and_get_their_columns(faculty: Faculty) ->
     moodle = faculty.moodle
     page = faculty.deep_link().connect(faculty.token)
     assert faculty.state().people.door == "closed"
-    for wrong in ({}, {"chapter": ["c9"]}, {"chapter": ["quorums", "c2"], "due.c2": "5"}):
+    late_openings = ({"chapter": ["quorums", "c2"], "opens.c2": opens} for opens in (2**42, "NaN"))
+    for wrong in ({}, {"chapter": ["c9"]}, {"chapter": ["quorums", "c2"], "due.c2": "5"}, *late_openings):
         assert page.submit("add", **wrong).status == 400
-    assert not faculty.state().coursework.assignments
+    assert not faculty.state().platform.picked
 
     answer = page.submit("add", chapter=["quorums", "c2"], **{"due.c2": 2**41})
     assert f"form-action 'self' {moodle.url};" in answer.response.headers["Content-Security-Policy"]
     quorums, own = moodle.save_deep_link(moodle.course, faculty.tool, answer.forms[0][1]["JWT"])
     assert own.column
     assert (own.title, own.column.maximum, own.column.resource_id) == ("Secret chapter", 1, f"{faculty.id}.c2")
-    assert faculty.state().coursework.assignments["c2"].due_ms == 2**41
     assert faculty.open(quorums).access == (faculty.id, faculty.token)
+    assert faculty.state().coursework.assignments["c2"].due_ms == 2**41
     assert faculty.deep_link().text.count("Already in the gradebook") == 2
     moodle.delete(quorums)
     assert faculty.deep_link().text.count("Already in the gradebook") == 1
@@ -158,7 +161,7 @@ def test_bad_deep_links_are_refused(faculty: Faculty, monkeypatch: pytest.Monkey
         assert page.submit("add", chapter="c2").status == 403
     page.pick("quorums")
     assert page.submit("add", chapter="c2").status == 403
-    assert list(faculty.state().coursework.assignments) == ["quorums"]
+    assert list(faculty.state().platform.picked) == ["quorums"]
 
 
 # Terms
@@ -201,14 +204,17 @@ def test_going_on_keeps_the_rows_in_a_copy_and_a_new_installation(faculty: Facul
     assert len(faculty.state().people.students) == 2
 
 
-@pytest.mark.parametrize("sign", ["start_moved", "students_gone", "grades_gone"])
+@pytest.mark.parametrize("sign", ["start_moved", "students_gone", "grades_gone", "columns_replaced"])
 @pytest.mark.parametrize("is_new_term", [True, False])
 def test_after_a_reset_newcomers_wait_for_one_choice(faculty: Faculty, sign: str, is_new_term: bool) -> None:
     moodle = faculty.moodle
     if sign == "students_gone":
         faculty.tool.scopes += (READ_MEMBERS,)
     quorums, _ = faculty.teach_a_term()
-    moodle.reset_course(moodle.course, NEXT_YEAR if sign == "start_moved" else None)
+    if sign == "columns_replaced":
+        moodle.remove_grade_items(moodle.course)
+    else:
+        moodle.reset_course(moodle.course, NEXT_YEAR if sign == "start_moved" else None)
     assert "may have started a new term" in faculty.enter(quorums, moodle.eve)
     assert faculty.state().platform.new_term_sign == sign
 
@@ -242,6 +248,7 @@ def test_an_emptied_course_is_noticed_even_if_no_one_has_joined_since_the_last_c
     faculty.open(quorums).go_on()
     faculty.send_grades()
 
+    faculty.campus.now_s += 5
     moodle.reset_course(moodle.course)
     restored = moodle.duplicate(quorums)
     moodle.delete(quorums)
@@ -264,16 +271,20 @@ def test_grades_that_go_out_during_the_check_do_not_look_lost(
     moodle = faculty.moodle
     [own] = moodle.save_deep_link(moodle.course, faculty.tool, faculty.deep_link().connect(faculty.token).pick("c2"))
     faculty.enter(own, moodle.dev)
+    assert own.column
+    sent = events.GradeSent("m1", moodle.dev.id, moodle.urls.column(own.column), 0, 1)
     faculty.do(commands.Assign("c2", 1))
 
     def send_after_the_results_were_read(_: CourseServices) -> None:
-        monkeypatch.setattr(CourseServices, "learners", learners)
-        faculty.send_grades()
-        assert moodle.grade(own, moodle.dev) == 0
+        faculty.classes.record(faculty.id, "class", [sent])
 
-    learners = CourseServices.learners
     monkeypatch.setattr(CourseServices, "learners", send_after_the_results_were_read)
+    faculty.campus.now_s += 5
     assert faculty.enter(own, moodle.eve) == f"{faculty.id} c2"
+    assert faculty.state().grades.deliveries
+    faculty.campus.now_s += 5
+    monkeypatch.undo()
+    assert "may have started a new term" in faculty.enter(own, moodle.ben)
 
 
 def test_a_teacher_starts_a_term_from_the_settings_and_goes_back_from_an_activity(faculty: Faculty) -> None:
@@ -394,6 +405,22 @@ def test_only_someone_who_edits_the_course_replaces_a_colleagues_class(faculty: 
     faculty.deep_link().go_on()
     assert faculty.enter(quorums, faculty.moodle.dev) == f"{faculty.id} quorums"
     assert len(faculty.state().people.students) == 2
+
+
+def test_a_non_editing_teacher_does_not_take_a_new_course(faculty: Faculty) -> None:
+    moodle = faculty.moodle
+    faculty.tool.scopes += (READ_MEMBERS,)
+    quorums, _ = faculty.teach_a_term()
+    copy, _ = faculty.copied()
+    moodle.enroll(copy.course, moodle.assistant, "assistant")
+    page = faculty.open(copy, moodle.assistant)
+    assert ("who can edit this course" in page.text, page.forms) == (True, [])
+    assert faculty.open(copy).offers("plan_term") == [faculty.id]
+
+    moodle.remove_grade_items(moodle.course)
+    faculty.open(quorums)
+    assert faculty.state().platform.new_term_sign
+    assert faculty.open(quorums, moodle.assistant).submit("prove", step="create", title="Mine").status == 403
 
 
 def test_a_link_for_teachers_goes_to_the_worker_of_its_class(new_faculty: Callable[..., Faculty]) -> None:

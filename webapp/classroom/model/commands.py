@@ -22,6 +22,8 @@ TITLE_MAX = 60
 NAME_MAX = 60
 STUDENT_ID_MAX = 40
 QUESTION_MAX = 280
+# In the year 2109.
+TIME_MAX_MS = 2**42
 TOKEN_MAX = 200
 
 MEMBERS_MAX = 1_000
@@ -205,13 +207,16 @@ class Assign(_ClassCommand, frozen=True):
 
     - `due_ms`: The deadline in ms since 1970. Null withdraws the assignment, but its hand-ins stay stored.
     - `extras`: The keys of its optional items, such as challenges. Null keeps those that it had.
+    - `opens_ms`: Before this time, students don't get the chapter, and can't hand in. 0 opens it now, and null keeps
+      the time that the assignment has.
 
-    Refusals: ``nothing_to_assign``, ``unknown_chapter``, ``unknown_item``.
+    Refusals: ``nothing_to_assign``, ``opens_after_deadline``, ``unknown_chapter``, ``unknown_item``.
     """
 
     chapter: Key
-    due_ms: Annotated[int, Meta(ge=0, le=2**42)] | None
+    due_ms: Annotated[int, Meta(ge=0, le=TIME_MAX_MS)] | None
     extras: Annotated[tuple[Key, ...], Meta(max_length=10 * ITEMS_MAX)] | None = None
+    opens_ms: Annotated[int, Meta(ge=0, le=TIME_MAX_MS)] | None = None
 
 
 # For teachers, live

@@ -41,6 +41,7 @@ class Assignment(Struct):
         keys: Its items. None for a teacher's own chapter that was assigned in version 2.0, which has all of them.
         open_periods: From when to when it was open under earlier deadlines. Work from these times stays on time.
         counted: The receipts of late work that counts anyway.
+        opens_ms: Before this, students don't get it.
     """
 
     due_ms: int
@@ -48,6 +49,7 @@ class Assignment(Struct):
     keys: tuple[str, ...] | None = None
     open_periods: list[OpenPeriod] = []
     counted: set[str] = set()
+    opens_ms: int = 0
 
     def is_on_time(self, at_ms: int) -> bool:
         """Return True if work from this time meets the current deadline, or met the one that applied back then."""
@@ -140,6 +142,14 @@ class Coursework:
         if assignment.keys is None:
             return {item.key: item for item in self.chapters[chapter_id].items if item.can_be_assigned}
         return self.items(chapter_id, assignment.keys)
+
+    def assigned_or_planned(self, chapter_id: str) -> dict[str, Item]:
+        """Return the items of a chapter's assignment, or those that it would get. Raises Refused("unknown_chapter")."""
+        if chapter_id in self.assignments:
+            return self.assigned(chapter_id)
+        chapter = self.chapter(chapter_id)
+        assignable, _ = self.assignable(chapter_id, chapter)
+        return {key: assignable[key] for key in self.keys_to_assign(chapter_id, chapter, None)}
 
     def items(self, chapter_id: str, keys: Iterable[str]) -> dict[str, Item]:
         """Return items that were ever saved or assigned in a chapter, by their keys."""
@@ -252,6 +262,7 @@ class Coursework:
         if assignment is None:
             assignment = self.withdrawn.pop(chapter_id, Assignment(event.due_ms, wall_ms))
         assignment.due_ms = event.due_ms
+        assignment.opens_ms = event.opens_ms
         assignment.changed_ms = wall_ms
         assignment.keys = keys
         self.assignments[chapter_id] = assignment

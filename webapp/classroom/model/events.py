@@ -20,7 +20,7 @@ Door: TypeAlias = Literal["open", "ask", "closed"]
 Mode: TypeAlias = Literal["watch", "solo", "together"]
 Phase: TypeAlias = Literal["voting", "voting_again", "running", "answered", "closed"]
 Reply: TypeAlias = Literal["correct", "silent", Misbehavior]
-TermSign: TypeAlias = Literal["start_moved", "students_gone", "grades_gone"]
+TermSign: TypeAlias = Literal["start_moved", "students_gone", "grades_gone", "columns_replaced"]
 
 Outcome: TypeAlias = Literal["solved", "wrong", "self_reported", "not_passing"]
 """The server has checked that a hand-in is ``solved`` or ``wrong``. For the lab, the student's browser says that the
@@ -288,7 +288,7 @@ class MessageAnswered(_Event, frozen=True):
 
 
 class Assigned(_Event, frozen=True):
-    """A chapter is due at a time, or was withdrawn (None).
+    """A chapter is due at a time, or was withdrawn (None). Students get it from ``opens_ms`` on.
 
     ``keys`` has its items. Version 2.0 only stored the optional ones, as ``extras``.
     """
@@ -297,6 +297,7 @@ class Assigned(_Event, frozen=True):
     due_ms: int | None
     extras: tuple[str, ...] = ()
     keys: tuple[str, ...] | None = None
+    opens_ms: int = 0
 
 
 class AnswerShown(_Event, frozen=True):
@@ -408,6 +409,46 @@ class ActivityFound(_Event, frozen=True):
     chapter: str | None
 
 
+class PlatformActivity(Struct, frozen=True):
+    """One of a course's activities, which LTI calls a resource link.
+
+    Attributes:
+        column: The URL of its column, if it has had one since the teacher's latest choice.
+        own_maximum: The latest maximum of that column that came from us.
+        is_restricted: Whether some of the course's learners can't open it.
+    """
+
+    chapter: str | None = None
+    column: str | None = None
+    own_maximum: float | None = None
+    is_restricted: bool = False
+    is_deleted: bool = False
+
+
+class ActivityDescribed(_Event, frozen=True):
+    """A launch or a reading has said something new about an activity."""
+
+    resource_link: str
+    activity: PlatformActivity
+
+
+class AccessChanged(_Event, frozen=True):
+    """The platform's ``user`` can now open a restricted activity, or has lost the chapter that it gave them."""
+
+    member: str
+    user: str
+    resource_link: str
+    is_open: bool
+
+
+class ChapterPicked(_Event, frozen=True):
+    """A teacher has sent a chapter to the platform's form. It's assigned once the course has its activity."""
+
+    chapter: str
+    due_ms: int
+    opens_ms: int
+
+
 class NewTermSuspected(_Event, frozen=True):
     sign: TermSign
 
@@ -479,11 +520,13 @@ class ScoreRefusal(Struct, frozen=True, gc=False):
         status: The platform's HTTP status, or 0 without an answer. With 200, it has kept another grade anyway.
         found: The grade that it had instead.
         is_enrolled: Whether it listed the user as a learner, if it has such a list.
+        is_recalculated: Whether it has made that grade from our score. One that was entered by hand wouldn't change.
     """
 
     status: int
     found: float | None = None
     is_enrolled: bool | None = None
+    is_recalculated: bool = False
 
 
 class GradeRefused(_Event, frozen=True):
@@ -501,7 +544,7 @@ Event: TypeAlias = (
     | WhatIfChanged | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
     | Assigned | AnswerShown | LateWorkCounted | HandedIn
     | PlatformConnected | PlatformDisconnected | CourseDescribed | Launched
-    | ColumnFound | ColumnRead | ColumnCeded | ActivityFound
+    | ColumnFound | ColumnRead | ColumnCeded | ActivityFound | ActivityDescribed | AccessChanged | ChapterPicked
     | NewTermSuspected | ChapterAliased | TeacherLinked | MemberLinked | MemberListed | StaffSeen
     | GradeSent | GradeRefused
 )  # fmt: skip

@@ -12,14 +12,14 @@ CellKey: TypeAlias = tuple[str, str]
 
 # Two special statuses of a refusal. Without an answer, the score may have arrived.
 NO_ANSWER = 0
-# The platform has accepted the score, but shows a teacher's own grade.
+# The platform has accepted the score, but shows another grade.
 OVERRIDDEN = 200
 
 # These change no grade, and a lecture has thousands of them.
 _UNRELATED = (
     events.Voted | events.Attended | events.MemberPlaced | events.StepChanged | events.StageChanged
     | events.ModeChanged | events.GroupJoined | events.MessageAnswered | events.ActivityAdvanced | events.MemberEdited
-    | events.StaffSeen | events.MemberListed | events.ColumnRead
+    | events.StaffSeen | events.MemberListed | events.ColumnRead | events.ChapterPicked
 )  # fmt: skip
 
 
@@ -27,12 +27,14 @@ class ScoreDelivery(Struct, frozen=True, gc=False):
     """The latest attempt to write one cell of the gradebook.
 
     Attributes:
+        seq: That of its event.
         has_grade: Whether the cell had a grade from us afterward.
         refusals: How often in a row the platform has given this ``refusal`` for this score.
         is_outdated: Whether a teacher has connected the class again since. The course may have been reset.
     """
 
     score: Score
+    seq: int
     at_ms: int
     has_grade: bool
     refusal: events.ScoreRefusal | None = None
@@ -45,10 +47,10 @@ class SentGrades:
         self.deliveries: dict[CellKey, ScoreDelivery] = {}
         # The columns whose latest answer was 404.
         self.missing_columns: set[str] = set()
-        # The latest event that may have changed a grade, and its time.
+        # The latest event that may have changed a grade, and when someone last did anything like that.
         self.changed_seq = 0
         self.changed_ms = 0
-        # The latest event after which the platform may have other columns or students.
+        # The latest event after which earlier readings of the platform say nothing.
         self.course_seq = 0
         self._texts: dict[str, str] = {}
 
@@ -67,13 +69,14 @@ class SentGrades:
         match event:
             case GradeSent(_, user, line_item, points, points_max, submitted_ms):
                 score = Score(points, points_max, submitted_ms)
-                self.deliveries[self._key(user, line_item)] = ScoreDelivery(score, wall_ms, points is not None)
+                self.deliveries[self._key(user, line_item)] = ScoreDelivery(score, seq, wall_ms, points is not None)
                 self.missing_columns.discard(line_item)
             case GradeRefused(_, user, line_item, score, refusal):
                 last = self.deliveries.get((user, line_item))
                 had_grade = last is not None and last.has_grade and not last.is_outdated
-                has_grade = had_grade and refusal.status != OVERRIDDEN and None not in (refusal.found, score.points)
-                delivery = ScoreDelivery(score, wall_ms, has_grade, refusal, self.repeats(event) + 1)
+                is_ours = refusal.is_recalculated or (had_grade and refusal.status != OVERRIDDEN)
+                has_grade = is_ours and None not in (refusal.found, score.points)
+                delivery = ScoreDelivery(score, seq, wall_ms, has_grade, refusal, self.repeats(event) + 1)
                 self.deliveries[self._key(user, line_item)] = delivery
                 if refusal.status == 404:
                     self.missing_columns.add(line_item)
@@ -81,8 +84,10 @@ class SentGrades:
                 for key, delivery in self.deliveries.items():
                     self.deliveries[key] = structs.replace(delivery, is_outdated=True)
                 self.course_seq = seq
-            case events.CourseDescribed() | events.ColumnFound() | events.ActivityFound() | events.ChapterAliased():
+            case events.CourseDescribed():
                 self.course_seq = seq
         if not isinstance(event, (GradeSent, GradeRefused, _UNRELATED)):
             self.changed_seq = seq
-            self.changed_ms = wall_ms
+            # Otherwise, each reading of an old term could be the reason for the next.
+            if not isinstance(event, events.ActivityDescribed | events.AccessChanged):
+                self.changed_ms = wall_ms

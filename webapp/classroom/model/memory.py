@@ -31,7 +31,8 @@ _ITEM_BYTES = 500
 _POLL_BYTES = 530
 _LECTURE_BYTES = 500
 _HAND_IN_BYTES = 300
-_DELIVERY_BYTES = 340
+_DELIVERY_BYTES = 390
+_ACCESS_BYTES = 170
 # An entry of a dictionary or a set, or a number in a list.
 _ENTRY_BYTES = 40
 # A student's list of hand-ins for one item.
@@ -78,6 +79,10 @@ def added_bytes(state: ClassState, event: Event) -> int:
             return size_of(event) + 2 * _ENTRY_BYTES * len(receipts)
         case events.GradeSent(_, user, line_item) | events.GradeRefused(_, user, line_item):
             return 0 if (user, line_item) in state.grades.deliveries else _DELIVERY_BYTES + size_of(user)
+        case events.AccessChanged(_, user, resource_link):
+            return 0 if user in state.platform.access.get(resource_link, ()) else _ACCESS_BYTES + size_of(user)
+        case events.ActivityDescribed(resource_link):
+            return 0 if resource_link in state.platform.activities else _ACCESS_BYTES + size_of(event)
         case events.Launched(line_item=line_item) if line_item is None or line_item in state.platform.columns:
             return 0
     return _ENTRY_BYTES + size_of(event)

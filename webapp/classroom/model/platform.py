@@ -4,12 +4,31 @@ An activity there names its chapter by a *reference*: ``quorums``, or ``CLASS.c1
 teacher's own chapter needs the ID of the class for which the activity was made.
 """
 
+from collections.abc import Iterable
+
+from msgspec import Struct, structs
+
 from webapp.classroom.model import events
 from webapp.classroom.model.coursework import Coursework
-from webapp.classroom.model.events import Event, PlatformCourse, PlatformServices, PlatformUser, TermSign
+from webapp.classroom.model.events import (
+    Event,
+    PlatformActivity,
+    PlatformCourse,
+    PlatformServices,
+    PlatformUser,
+    TermSign,
+)
 
 # Each copy of a copy adds one to each chapter.
 ALIASES_MAX = 100
+
+
+class ActivityAccess(Struct, frozen=True, gc=False):
+    """Whether a user can open a restricted activity, and the ``seq`` and the time of the event that says so."""
+
+    is_open: bool
+    seq: int
+    at_ms: int
 
 
 class PlatformConnection:
@@ -24,7 +43,8 @@ class PlatformConnection:
         # How often a teacher has chosen this class for a course.
         self.choices = 0
         # The students who have been in the course since then: they've joined from it, or it has listed them.
-        self.seen_students: set[str] = set()
+        # Each has the seq of the event that says so.
+        self.seen_students: dict[str, int] = {}
         # When the course begins.
         self.start_ms: int | None = None
         # Why the course may be in a new term. The next choice answers that.
@@ -34,7 +54,14 @@ class PlatformConnection:
         # By its URL: the chapter of each column whose activity someone has opened.
         self.columns: dict[str, str] = {}
         # The same by the activity's ID, if its launch has named no column.
-        self.activities: dict[str, str | None] = {}
+        self.opened_activities: dict[str, str | None] = {}
+        # By its ID: each activity that a launch or a reading has named, and the seq of its latest change.
+        self.activities: dict[str, PlatformActivity] = {}
+        self.activity_seqs: dict[str, int] = {}
+        # By a restricted activity's ID, and then by user. It's closed to everyone else.
+        self.access: dict[str, dict[str, ActivityAccess]] = {}
+        # The chapters that wait for their first activity.
+        self.picked: dict[str, events.ChapterPicked] = {}
         # By its URL: the resource ID that such a column had after it was found.
         self.resource_ids: dict[str, str] = {}
         # The columns of the course's other classes.
@@ -53,6 +80,27 @@ class PlatformConnection:
             return None
         return chapter_id if chapter_id in self._coursework.chapters else None
 
+    def activities_of(self, chapter_id: str | None) -> list[str]:
+        """Return the IDs of the activities that open a chapter."""
+        return [
+            link
+            for link, activity in self.activities.items()
+            if activity.chapter == chapter_id and not activity.is_deleted
+        ]
+
+    def may_open(self, user: str, link: str | None) -> bool:
+        """Return True unless the platform has closed an activity to a user."""
+        if link not in self.access:
+            return True
+        access = self.access[link].get(user)
+        return access is not None and access.is_open
+
+    def admits(self, chapter_id: str, users: Iterable[str]) -> bool:
+        """Return True if any of a student's users may open an activity of a chapter, or if it has none."""
+        links = self.activities_of(chapter_id) if self.course else []
+        is_restricted = bool(links) and all(link in self.access for link in links)
+        return not is_restricted or any(self.may_open(user, link) for user in users for link in links)
+
     def reference_to(self, class_id: str, chapter_id: str) -> str:
         return f"{class_id}.{chapter_id}" if chapter_id in self._coursework.versions else chapter_id
 
@@ -68,22 +116,28 @@ class PlatformConnection:
             for chapter_id, newest_first in references.items()
         ]
 
-    def apply(self, event: Event) -> None:
-        """Apply what an event means for the connection, if anything."""
+    def apply(self, event: Event, seq: int, wall_ms: int) -> None:
+        """Apply what the event with the number ``seq`` means for the connection, if anything."""
         match event:
             case events.PlatformConnected(course, title, start_ms):
                 if course != self.last_course:
                     self.services = PlatformServices()
                     self.columns = {}
+                    self.opened_activities = {}
                     self.activities = {}
+                    self.access = {}
+                    self.picked = {}
+                # The teacher has answered for all new columns, even those that we haven't seen yet.
+                for link, activity in self.activities.items():
+                    self.activities[link] = structs.replace(activity, column=None)
                 self.course = self.last_course = course
                 self.title = title
                 self.start_ms = start_ms
                 self.new_term_sign = None
                 self.choices += 1
-                self.seen_students = set()
+                self.seen_students = {}
             case events.MemberLinked(member_id) | events.MemberListed(member_id):
-                self.seen_students.add(member_id)
+                self.seen_students.setdefault(member_id, seq)
             case events.PlatformDisconnected():
                 self.course = None
                 self.new_term_sign = None
@@ -105,7 +159,20 @@ class PlatformConnection:
                 self.columns.pop(line_item, None)
                 self.ceded_columns.add(line_item)
             case events.ActivityFound(resource_link, chapter_id):
-                self.activities[resource_link] = chapter_id
+                self.opened_activities[resource_link] = chapter_id
+            case events.ActivityDescribed(resource_link, activity):
+                self.activities[resource_link] = activity
+                self.activity_seqs[resource_link] = seq
+                if activity.is_restricted:
+                    self.access.setdefault(resource_link, {})
+                else:
+                    self.access.pop(resource_link, None)
+            case events.AccessChanged(_, user, resource_link, is_open):
+                self.access[resource_link][user] = ActivityAccess(is_open, seq, wall_ms)
+            case events.ChapterPicked(chapter_id):
+                self.picked[chapter_id] = event
+            case events.Assigned(chapter_id):
+                self.picked.pop(chapter_id, None)
             case events.NewTermSuspected(sign):
                 self.new_term_sign = sign
             case events.ChapterAliased(chapter_id, references):

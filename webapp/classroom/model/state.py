@@ -37,13 +37,21 @@ class ClassState:
         item = self.live.own_question
         return item is not None and self.coursework.is_open_homework(item, wall_ms)
 
+    def is_open(self, chapter_id: str, member_id: str, wall_ms: int) -> bool:
+        """Return True if a student gets a chapter: it's assigned, it has opened, and no platform keeps them out."""
+        assignment = self.coursework.assignments.get(chapter_id)
+        if assignment is None or wall_ms < assignment.opens_ms:
+            return False
+        users = (user for user, student_id in self.people.users.items() if student_id == member_id)
+        return self.platform.admits(chapter_id, users)
+
     def apply(self, event: Event, wall_ms: int = 0) -> None:
         """Apply an event that was logged at ``wall_ms``."""
         self.seq += 1
         self.people.apply(event, self.seq, wall_ms)
         self.coursework.apply(event, wall_ms)
         self.lectures.apply(event, self.seq, wall_ms)
-        self.platform.apply(event)
+        self.platform.apply(event, self.seq, wall_ms)
         self.grades.apply(event, self.seq, wall_ms)
         match event:
             case events.ClassNamed(title):

@@ -40,7 +40,7 @@ def save(state: ClassState, class_id: str, chapter_id: str, checked: ClassChapte
     new_events: list[Event] = [events.ChapterSaved(chapter_id, chapter)]
     if assignment := state.coursework.assignments.get(chapter_id):
         keys = state.coursework.keys_to_assign(chapter_id, chapter, None)
-        new_events.append(events.Assigned(chapter_id, assignment.due_ms, keys=keys))
+        new_events.append(events.Assigned(chapter_id, assignment.due_ms, keys=keys, opens_ms=assignment.opens_ms))
     live_item = state.live.item
     if state.live.chapter == chapter_id and isinstance(live_item, LessonItem):
         edited = chapter.find(live_item.key, 0)

@@ -33,6 +33,7 @@ def set_up(site: Site, path: Path | None) -> None:
     site.add(store)
     reconciler = Reconciler(site[Classes], platforms, site.settings.worker, store.indexed_classes())
     site.add(reconciler)
+    site.add(reconciler.readings)
     site.add(platforms)
     site.add(URLSafeTimedSerializer(site.secret("lti")))
     site.ticks.append(reconciler.tick)

@@ -13,7 +13,7 @@ from webapp.classroom.model.events import Event, PlatformConnected, PlatformCour
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
 from webapp.i18n.text_validation import mark_hidden
-from webapp.lti import terms
+from webapp.lti import activities, terms
 from webapp.lti.launches import Launch
 from webapp.server.site import site
 from webapp.store.platform_store import PlatformStore
@@ -124,7 +124,10 @@ def note_launch(class_id: str, launch: Launch) -> str | None:
         if platform.course != launch.course:
             raise Refused("not_connected")
         start_ms = terms.start_ms(launch) or platform.start_ms
-        news = terms.suspect_start(state, start_ms, classes.wall_ms())
+        link = launch.resource_link.id
+        columns = {link: [launch.line_item]} if launch.line_item else {}
+        now_ms = classes.wall_ms()
+        news = terms.suspect_start(state, start_ms, now_ms) or terms.suspect_columns(state, columns, now_ms)
 
         # An activity without a grade may leave out the services.
         services = PlatformServices(
@@ -138,9 +141,10 @@ def note_launch(class_id: str, launch: Launch) -> str | None:
         chapter = platform.chapter_of(class_id, launch.reference)
         if launch.line_item and not launch.is_deep_link and platform.columns.get(launch.line_item) != chapter:
             news.append(events.ColumnFound(launch.line_item, chapter))
-        link = launch.resource_link
-        if link.id and not launch.line_item and platform.activities.get(link.id) != chapter:
-            news.append(events.ActivityFound(link.id, chapter))
+        if link and not launch.line_item and platform.opened_activities.get(link) != chapter:
+            news.append(events.ActivityFound(link, chapter))
+        if link and not launch.is_deep_link:
+            news += activities.from_launch(state, link, chapter, launch.line_item)
         classes.record(class_id, "class", news)
     if chapter and launch.line_item and not launch.is_deep_link:
         _take_column(class_id, launch.course, launch.line_item)

@@ -4,10 +4,9 @@ from flask import redirect, url_for
 from werkzeug.wrappers import Response
 
 from engine.model.outcomes import Refused
-from webapp.lti import roster
 from webapp.lti.grades import Reconciler
 from webapp.lti.launches import Launch
-from webapp.lti.views import connections, logins, resets, students, teachers
+from webapp.lti.views import arrivals, connections, logins, students, teachers
 from webapp.lti.views.pages import blueprint
 from webapp.server.site import site
 
@@ -31,7 +30,8 @@ def _welcome(launch: Launch) -> Response:
     """Show a teacher their page, or sign in a student.
 
     Raises:
-        Refused: instructors_only, not_connected, new_term_pending, no_chapter_in_link, removed, or class_full.
+        Refused: instructors_only, not_connected, new_term_pending, platform_unavailable, no_chapter_in_link, removed,
+            or class_full.
     """
     if launch.is_teacher:
         return teachers.welcome(launch)
@@ -42,12 +42,8 @@ def _welcome(launch: Launch) -> Response:
         raise Refused("not_connected")
 
     chapter = connections.note_launch(class_id, launch)
-    if roster.is_newcomer(connections.state_of(class_id), launch):
-        must_wait = resets.must_newcomer_wait(class_id)
-        # The teacher may have started a new term during the check.
-        if must_wait or connections.state_of(class_id).platform.course != launch.course:
-            raise Refused("new_term_pending")
+    reading = arrivals.check_for_student(class_id, launch)
     if chapter is None:
         raise Refused("no_chapter_in_link")
     site()[Reconciler].retry(class_id, launch.sub)
-    return students.enter(class_id, launch, chapter)
+    return students.enter(class_id, launch, chapter, reading)

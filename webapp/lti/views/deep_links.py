@@ -14,10 +14,10 @@ from engine.model.outcomes import Refused
 from webapp.assignments import results
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.views import chapter_title
-from webapp.lti.comparison import Reading, columns_by_chapter, maximum_tag
+from webapp.lti.comparison import columns_by_chapter, maximum_tag, without_reading
 from webapp.lti.launches import Launch, Url
 from webapp.lti.platforms import BACKDATED_S, Platforms
-from webapp.lti.services import CourseServices, Unavailable
+from webapp.lti.readings import Readings
 from webapp.lti.views.connections import connected_classes
 from webapp.server.http.security import address
 from webapp.server.site import site
@@ -42,18 +42,14 @@ def settings_of(launch: Launch) -> DeepLinkSettings:
     raise Refused("bad_deep_link")
 
 
-def chapters_with_column(launch: Launch, class_id: str, state: ClassState) -> set[str | None]:
-    """Ask the platform which chapters are in its gradebook. Call this without the lock."""
-    platform = state.platform
-    with suppress(Unavailable):
-        columns = CourseServices(site()[Platforms], launch.course, platform.services).columns()
-        if columns is not None:
-            return set(columns_by_chapter(class_id, state, Reading(columns)))
-    return set(platform.columns.values())
+def chapters_with_column(class_id: str, state: ClassState) -> set[str | None]:
+    """Return the chapters that are in the platform's gradebook. A teacher's launch has just read that."""
+    snapshot = site()[Readings].latest(state)
+    return set(columns_by_chapter(class_id, state, snapshot.reading if snapshot else without_reading(state)))
 
 
 def answer(launch: Launch, class_id: str, state: ClassState, chapter_ids: Iterable[str]) -> str:
-    """Return the signed message that adds these assigned chapters."""
+    """Return the signed message that adds these chapters."""
     has_columns = settings_of(launch).accept_lineitem
     is_shared = len(connected_classes(launch.course)) > 1
     activities = [_activity(class_id, state, chapter_id, has_columns, is_shared) for chapter_id in chapter_ids]
@@ -69,7 +65,7 @@ def _activity(class_id: str, state: ClassState, chapter_id: str, has_column: boo
     activity = DeepLinkResource().set_url(address("lti.launch"))
     activity.set_title(chapter_title(chapter_id, state.coursework.chapter(chapter_id)))
     activity.set_custom_params({"chapter": reference, "class": class_id})
-    points_max = results.points_max(state.coursework.assigned(chapter_id))
+    points_max = results.points_max(state.coursework.assigned_or_planned(chapter_id))
     if has_column and points_max:
         column = LineItem().set_score_maximum(points_max).set_resource_id(reference).set_tag(maximum_tag(points_max))
         activity.set_lineitem(column)

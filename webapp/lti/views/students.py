@@ -12,7 +12,8 @@ from webapp.classroom.model.events import PlatformCourse
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import chapter_title, class_page, item_title
 from webapp.i18n.languages import current_language, site_root
-from webapp.lti import roster
+from webapp.lti import activities, roster
+from webapp.lti.comparison import Reading
 from webapp.lti.launches import Launch
 from webapp.lti.platforms import refused_launch
 from webapp.lti.views import connections, logins, pages
@@ -34,7 +35,7 @@ def _allow_framed_pages() -> None:
         g.is_in_platform = True
 
 
-def enter(class_id: str, launch: Launch, chapter: str) -> Response:
+def enter(class_id: str, launch: Launch, chapter: str, reading: Reading | None) -> Response:
     """Sign in a learner, and show them the chapter. Anyone else gets a preview.
 
     Raises:
@@ -44,13 +45,15 @@ def enter(class_id: str, launch: Launch, chapter: str) -> Response:
         note_staff(class_id, launch)
     if not roster.is_student(connections.state_of(class_id), launch):
         return preview(class_id, launch, chapter)
-    return _sign_in(class_id, roster.user_of(launch), chapter)
+    return _sign_in(class_id, roster.user_of(launch), chapter, launch.resource_link.id, reading)
 
 
-def _sign_in(class_id: str, user: roster.User, chapter: str) -> Response:
+def _sign_in(class_id: str, user: roster.User, chapter: str, link: str, reading: Reading | None = None) -> Response:
+    """Let a user in who has come through the activity with the ID ``link``."""
     classes = site()[Classes]
     with connections.changing(class_id) as state:
         classes.record(class_id, "class", roster.sign_in(state, user))
+        classes.record(class_id, "class", activities.admit(state, user.user_id, link, reading))
         # If a merge is undone, this token mustn't stay with the other student.
         token = classes.tokens.issue(class_id, state, "student", state.people.users_before_merges[user.user_id])
     page = f"class/{class_id}/frame" if pages.is_in_frame() else f"class/{class_id}"
@@ -79,16 +82,20 @@ def preview(class_id: str, launch: Launch, chapter: str) -> Response:
     """List what students get to do in a chapter. Raises Refused("unknown_chapter")."""
     coursework = connections.state_of(class_id).coursework
     title = chapter_title(chapter, coursework.chapter(chapter))
-    items = coursework.assigned(chapter).values() if chapter in coursework.assignments else []
+    assignment = coursework.assignments.get(chapter)
+    # Guests and mentors get this page, too.
+    is_closed = assignment is not None and site()[Classes].wall_ms() < assignment.opens_ms and not launch.is_teacher
+    items = [] if is_closed else coursework.assigned(chapter).values()
     ticket = None
     if launch.role == "learner":
-        fields = secrets.token_urlsafe(16), launch.course, roster.user_of(launch), chapter
+        fields = secrets.token_urlsafe(16), launch.course, roster.user_of(launch), chapter, launch.resource_link.id
         ticket = pages.sign(f"student {class_id}", msgspec.to_builtins(fields))
     page = pages.plain_page(
         "preview",
         root=_root(),
         class_id=class_id,
-        title=title,
+        title=(launch.resource_link.title or "") if is_closed else title,
+        is_closed=is_closed,
         items=[(item_title(item), item) for item in items],
         ticket=ticket,
     )
@@ -105,8 +112,8 @@ def join_as_student(class_id: str) -> Response:
     ticket = pages.read_signed(f"student {class_id}", request.form.get("ticket", ""))
     if ticket is None:
         raise refused_launch("state")
-    nonce, course, user, chapter = msgspec.convert(ticket, tuple[str, PlatformCourse, roster.User, str])
+    nonce, course, user, chapter, link = msgspec.convert(ticket, tuple[str, PlatformCourse, roster.User, str, str])
     if connections.state_of(class_id).platform.course != course:
         raise refused_launch("state")
     logins.spend(nonce)
-    return _sign_in(class_id, user, chapter)
+    return _sign_in(class_id, user, chapter, link)

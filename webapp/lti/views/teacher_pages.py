@@ -15,7 +15,9 @@ from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import chapter_title, item_title
 from webapp.lti import terms
+from webapp.lti.comparison import Reading
 from webapp.lti.launches import Launch
+from webapp.lti.readings import Readings
 from webapp.lti.views import connections, deep_links, pages
 from webapp.lti.views.connections import state_of
 from webapp.lti.views.visits import Visit
@@ -47,6 +49,7 @@ class ChapterOption(Struct, frozen=True):
     has_items: bool
     points_max: int
     due_ms: int | None
+    opens_ms: int
 
 
 def render(name: str, visit: Visit, **values: Any) -> Response:
@@ -86,10 +89,22 @@ def home(visit: Visit) -> Response:
         return choice(visit)
     state = state_of(class_id)
     link = class_link(class_id, visit.token_for(class_id))
-    common = {"class_id": class_id, "class_title": state.title, "class_link": link}
+    snapshot = site()[Readings].latest(state)
+    common = {
+        "class_id": class_id,
+        "class_title": state.title,
+        "class_link": link,
+        "follows_restrictions": snapshot is not None and _says_who_can_open(snapshot.reading),
+    }
     if launch.is_deep_link:
         return render("pick", visit, **common, **_picker(launch, class_id, state))
     return render("activity", visit, **common, **_activity(visit, launch, class_id, state))
+
+
+def _says_who_can_open(reading: Reading) -> bool:
+    """Return True if a platform lists its members, and hasn't refused that for any activity."""
+    links = {str(column.resource_link_id) for column in reading.columns}
+    return reading.learners is not None and links <= reading.excluded.keys()
 
 
 def choice(visit: Visit, preferred: str = "") -> Response:
@@ -180,10 +195,7 @@ def _chapter_option(state: ClassState, chapter_id: str) -> ChapterOption:
     coursework = state.coursework
     chapter = coursework.chapter(chapter_id)
     assignment = coursework.assignments.get(chapter_id)
-    items = coursework.assigned(chapter_id)
-    if assignment is None:
-        assignable, _ = coursework.assignable(chapter_id, chapter)
-        items = {key: assignable[key] for key in coursework.keys_to_assign(chapter_id, chapter, None)}
+    items = coursework.assigned_or_planned(chapter_id)
     return ChapterOption(
         id=chapter_id,
         title=chapter_title(chapter_id, chapter),
@@ -191,6 +203,7 @@ def _chapter_option(state: ClassState, chapter_id: str) -> ChapterOption:
         has_items=bool(items),
         points_max=results.points_max(items),
         due_ms=assignment.due_ms if assignment else None,
+        opens_ms=assignment.opens_ms if assignment else 0,
     )
 
 
@@ -200,7 +213,7 @@ def _picker(launch: Launch, class_id: str, state: ClassState) -> dict[str, Any]:
         "chapters": [option for option in options if option.has_items],
         "picked": request.form.getlist("chapter"),
         "accepts_multiple": deep_links.settings_of(launch).accept_multiple,
-        "with_column": deep_links.chapters_with_column(launch, class_id, state),
+        "with_column": deep_links.chapters_with_column(class_id, state),
     }
 
 
@@ -230,6 +243,8 @@ def _activity(visit: Visit, launch: Launch, class_id: str, state: ClassState) ->
     }
     return {
         "chapter": _chapter_option(state, chapter_id),
+        "has_column": launch.line_item is not None,
+        "is_restricted": launch.resource_link.id in state.platform.access,
         "students": len(students),
         "finished": len({student.id for student in students}.intersection(*done.values())),
         "items": [(item_title(item), len(done[key]) if key in done else None) for key, item in items.items()],

@@ -3,11 +3,12 @@
 Each form names its ``step``, the ``class_id`` that it's about, and the version of the course that it has ``seen``.
 """
 
+import re
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 
-import msgspec
 from flask import g, make_response, redirect, request, url_for
+from msgspec import structs
 from werkzeug.wrappers import Response
 
 from engine.model.outcomes import Refused
@@ -23,7 +24,7 @@ from webapp.i18n.languages import current_language
 from webapp.lti.grades import Reconciler
 from webapp.lti.launches import Launch
 from webapp.lti.platforms import Platforms
-from webapp.lti.views import connections, deep_links, resets, students, teacher_pages, visits
+from webapp.lti.views import arrivals, connections, deep_links, students, teacher_pages, visits
 from webapp.lti.views.connections import state_of
 from webapp.lti.views.pages import blueprint, keep_opener
 from webapp.lti.views.visits import VISIT_S, Visit
@@ -34,7 +35,7 @@ from webapp.server.site import site
 from webapp.store.platform_store import PlatformStore
 
 register_status(403, "instructors_only", "not_your_class", "visit_expired")
-register_status(409, "course_changed", "new_term_pending")
+register_status(409, "course_changed")
 
 # The second click of a double click waits for the first, and then shows its result.
 _steps_of_course = LocksByKey()
@@ -44,11 +45,11 @@ def welcome(launch: Launch) -> Response:
     """Answer an instructor's verified launch. Raises Refused("bad_deep_link")."""
     if launch.is_deep_link:
         deep_links.settings_of(launch)
-    visit = visits.of_launch(launch)
+    visit = visits.of_launch(visits.with_listed_role(launch))
     if visit.class_id:
         connections.note_launch(visit.class_id, launch)
         students.note_staff(visit.class_id, launch)
-        resets.check(visit.class_id)
+        arrivals.check_for_teacher(visit.class_id)
     return teacher_pages.home(visit)
 
 
@@ -125,13 +126,15 @@ def _check_choice(visit: Visit) -> None:
 
 
 def _assignment(chapter_id: str) -> commands.Assign:
-    """Return the command that gives a chapter its deadline from the form. Raises Refused("past_deadline")."""
-    field = f"due.{chapter_id}"
-    due_ms = request.form.get(field, 0, type=int)
-    if due_ms > site()[Classes].wall_ms():
-        with suppress(msgspec.ValidationError):
-            return msgspec.convert({"chapter": chapter_id, "due_ms": due_ms}, commands.Assign)
-    raise Refused("past_deadline", field)
+    """Return the command that gives a chapter its dates from the form. Raises Refused: past_deadline or invalid."""
+    due_field, opens_field = f"due.{chapter_id}", f"opens.{chapter_id}"
+    due_ms = request.form.get(due_field, 0, type=int)
+    if not site()[Classes].wall_ms() < due_ms <= commands.TIME_MAX_MS:
+        raise Refused("past_deadline", due_field)
+    opens_ms = request.form.get(opens_field) or "0"
+    if not re.fullmatch(r"\d{1,15}", opens_ms):
+        raise Refused("invalid", opens_field, reason="Expected a time in ms")
+    return commands.Assign(chapter_id, due_ms, opens_ms=int(opens_ms))
 
 
 # Choose a class
@@ -192,20 +195,26 @@ def _create(visit: Visit) -> Response:
 
 
 def _next_assignments(source: ClassState, copy: ClassState, assignments: Iterable[commands.Assign]) -> list[Event]:
-    """Return the events that assign chapters as they are now, with the optional items that they had last term."""
+    """Return the events that assign chapters as they are now, with the optional items that they had last term.
+
+    Each opens as long before its deadline as it did then.
+    """
     assigned: list[Event] = []
     for assignment in assignments:
         chapter_id = assignment.chapter
+        earlier = source.coursework.assignments[chapter_id]
+        assert assignment.due_ms is not None
+        opens_ms = earlier.opens_ms and max(0, earlier.opens_ms + assignment.due_ms - earlier.due_ms)
         if chapter := copy.coursework.chapters.get(chapter_id):
             _, optional = copy.coursework.assignable(chapter_id, chapter)
             extras = optional.intersection(source.coursework.assigned(chapter_id))
             if keys := copy.coursework.keys_to_assign(chapter_id, chapter, extras):
-                assigned.append(events.Assigned(chapter_id, assignment.due_ms, keys=keys))
+                assigned.append(events.Assigned(chapter_id, assignment.due_ms, keys=keys, opens_ms=opens_ms))
     return assigned
 
 
 def _inherited_columns(source: ClassState, visit: Visit) -> list[Event]:
-    """After a reset, the columns stay. No one has to open each activity again before it gets grades."""
+    """After a reset, the activities stay. No one has to open each one again before it gets grades."""
     platform = source.platform
     if platform.last_course != visit.connection.course:
         return []
@@ -214,7 +223,13 @@ def _inherited_columns(source: ClassState, visit: Visit) -> list[Event]:
         for url, chapter_id in platform.columns.items()
         if chapter_id in source.coursework.chapters
     ]
-    return [events.CourseDescribed(visit.connection.title, platform.services, visit.connection.start_ms), *columns]
+    activities = [
+        events.ActivityDescribed(link, structs.replace(activity, column=None))
+        for link, activity in platform.activities.items()
+        if activity.chapter in source.coursework.chapters and not activity.is_deleted
+    ]
+    described = events.CourseDescribed(visit.connection.title, platform.services, visit.connection.start_ms)
+    return [described, *columns, *activities]
 
 
 def _after_change(visit: Visit, class_id: str, token: str = "") -> Response:
@@ -222,6 +237,7 @@ def _after_change(visit: Visit, class_id: str, token: str = "") -> Response:
     if visit.launch:
         connections.note_launch(class_id, visit.launch)
         students.note_staff(class_id, visit.launch)
+        arrivals.check_for_teacher(class_id)
     site()[Reconciler].check_now(class_id)
     if visit.launch is None:
         return redirect(teacher_pages.class_link(class_id, token), 303)
@@ -231,12 +247,20 @@ def _after_change(visit: Visit, class_id: str, token: str = "") -> Response:
 # Chapters
 
 
-def _assign_missing(class_id: str, chapter_ids: Iterable[str]) -> None:
-    """Assign those of these chapters that aren't assigned yet: all of them, or none."""
+def _missing_assignments(state: ClassState, chapter_ids: Iterable[str]) -> list[events.Assigned]:
+    """Return the events that would assign those of these chapters that aren't assigned yet. Raises Refused."""
+    missing = [chapter_id for chapter_id in chapter_ids if chapter_id not in state.coursework.assignments]
+    return [event for chapter_id in missing for event in handlers.assign(state, _assignment(chapter_id))]
+
+
+def _note_picked(class_id: str, chapter_ids: Iterable[str]) -> None:
+    """Keep the dates of all of these chapters, or of none. The teacher can still cancel the platform's form."""
     with connections.changing(class_id) as state:
-        missing = [chapter_id for chapter_id in chapter_ids if chapter_id not in state.coursework.assignments]
-        assigned = [event for chapter_id in missing for event in handlers.assign(state, _assignment(chapter_id))]
-        site()[Classes].record(class_id, "teacher", assigned)
+        picked = [
+            events.ChapterPicked(assigned.chapter, assigned.due_ms or 0, assigned.opens_ms)
+            for assigned in _missing_assignments(state, chapter_ids)
+        ]
+        site()[Classes].record(class_id, "teacher", picked)
 
 
 def _add(visit: Visit) -> Response:
@@ -255,7 +279,7 @@ def _add(visit: Visit) -> Response:
     if not store.spend(deep_link, VISIT_S):
         raise Refused("visit_expired")
     try:
-        _assign_missing(class_id, chapter_ids)
+        _note_picked(class_id, chapter_ids)
     except Refused:
         store.refund(deep_link)
         raise
@@ -268,7 +292,8 @@ def _add(visit: Visit) -> Response:
 def _assign(visit: Visit) -> Response:
     class_id = _connected_class(visit)
     if chapter_id := state_of(class_id).platform.chapter_of(class_id, _launch(visit).reference):
-        _assign_missing(class_id, [chapter_id])
+        with connections.changing(class_id) as state:
+            site()[Classes].record(class_id, "teacher", _missing_assignments(state, [chapter_id]))
     return _after_change(visit, class_id)
 
 

@@ -3,21 +3,24 @@
 A launch shows that someone teaches a *course*. It gives them a *class* only if they've once shown its teacher's token.
 """
 
+from contextlib import suppress
 from dataclasses import dataclass
 from hashlib import sha256
 
 import msgspec
 from flask import request
+from msgspec import structs
 
 from engine.model.outcomes import Refused
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import signed_in
-from webapp.classroom.model.events import PlatformConnected
+from webapp.classroom.model.events import PlatformConnected, PlatformServices
 from webapp.classroom.registry import Classes
 from webapp.i18n.languages import answer_in
 from webapp.lti import terms
 from webapp.lti.launches import Launch
 from webapp.lti.platforms import Platforms
+from webapp.lti.services import CourseServices, Unavailable
 from webapp.lti.views import connections, pages
 from webapp.server.site import site
 from webapp.store.account_store import AccountRow
@@ -25,6 +28,8 @@ from webapp.store.platform_store import PlatformStore
 
 # How long the forms work after a launch.
 VISIT_S = 3_600
+
+_NON_EDITING = "http://purl.imsglobal.org/vocab/lis/v2/membership/Instructor#Grader"
 
 
 @dataclass
@@ -59,13 +64,14 @@ class Visit:
     def may_choose(self) -> bool:
         """Whether they may change the course's class.
 
-        Moodle's non-editing teachers are instructors, too, and mustn't disconnect a class in the middle of its term.
-        But a course can get a new teacher. Only people who edit the course can start a deep link.
+        Moodle's non-editing teachers are instructors, too, and mustn't take a course from its teacher. But a course
+        can get a new teacher. Only people who edit the course can start a deep link.
         """
-        if self.class_id is None or self.teaches(self.class_id):
+        if self.class_id is not None and self.teaches(self.class_id):
             return True
-        is_editor = self.launch is not None and self.launch.is_deep_link
-        return is_editor or connections.state_of(self.class_id).platform.new_term_sign is not None
+        if self.launch is None or self.launch.is_deep_link:
+            return self.launch is not None
+        return _needs_choice(self.class_id) and _NON_EDITING not in self.launch.roles
 
     def token_for(self, class_id: str) -> str:
         """Return the teachers' token of one of their classes. Raises Refused("not_your_class")."""
@@ -74,6 +80,21 @@ class Visit:
         if not self.teaches(class_id):
             raise Refused("not_your_class")
         return self.credentials.get("token", token)
+
+
+def _needs_choice(class_id: str | None) -> bool:
+    return class_id is None or connections.state_of(class_id).platform.new_term_sign is not None
+
+
+def with_listed_role(launch: Launch) -> Launch:
+    """Mark the launch of a non-editing teacher, if that matters. Moodle's member list has them as a learner."""
+    if launch.is_deep_link or not _needs_choice(connections.class_of(launch)):
+        return launch
+    offered = PlatformServices(members=launch.roster.context_memberships_url)
+    with suppress(Unavailable):
+        if launch.sub in (CourseServices(site()[Platforms], launch.course, offered).learners() or ()):
+            return structs.replace(launch, roles=(*launch.roles, _NON_EDITING))
+    return launch
 
 
 def of_launch(launch: Launch, ticket: str = "") -> Visit:

@@ -76,6 +76,10 @@ def random_exercises() -> Iterator[Event]:
     return (saved(ExerciseItem(id=str(number), file=file)) for number in range(10))
 
 
+def restricted(link: str) -> events.Event:
+    return events.ActivityDescribed(link, events.PlatformActivity("c1", f"{link:>200}", 8.5, is_restricted=True))
+
+
 def late_work() -> Iterator[Event]:
     yield events.Assigned("quorums", NOW_MS, keys=())
     yield events.LateWorkCounted("quorums", tuple(f"{number:08}" for number in range(5_000)), True)
@@ -130,6 +134,8 @@ HOSTILE: dict[str, Callable[[], Iterable[Event]]] = {
         for number in range(1_000)
     ),
     "grades": lambda: (events.GradeSent("m1", f"user {number}", "a" * 200, 1, 2) for number in range(1_000)),
+    "activities": lambda: (restricted(f"{number:080}") for number in range(1_000)),
+    "access": lambda: [restricted("1"), *(events.AccessChanged("m1", f"user {n}", "1", True) for n in range(2_000))],
     "be the node": be_the_node,
 }
 

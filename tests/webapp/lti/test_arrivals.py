@@ -1,0 +1,388 @@
+"""What a student gets when they come from Moodle: only the chapters that are open to them, after one shared reading."""
+
+import threading
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+import pytest
+from click.testing import CliRunner
+from flask import abort, request
+
+from tests.support.assignments import log_proof, puzzle
+from tests.support.campus import Campus, open_campus
+from tests.support.classroom import chapter_of as own_chapter
+from tests.support.gradebook_oracle import KnownClass
+from tests.support.lti_teacher import TeacherPage
+from tests.support.moodle.model import Activity, User
+from tests.support.term import MY_QUESTION, OWN_ITEMS
+from webapp.classroom.model import events
+from webapp.classroom.model.state import ClassState
+from webapp.classroom.people.personal_data import read_log
+from webapp.classroom.registry import Classes
+from webapp.cli import main
+from webapp.lti import comparison, terms
+from webapp.lti.views import arrivals
+
+pytestmark = pytest.mark.slow
+
+DAY_S = 86_400
+LESSON = "sleeping-node"
+
+
+class Term:
+    """A connected class with the own chapter c1. Nothing is assigned yet."""
+
+    def __init__(self, campus: Campus) -> None:
+        self.campus = campus
+        self.moodle = campus.moodle
+        self.tool = campus.register_by_address()
+        self.known = KnownClass.create(campus)
+        self.known.ask("POST", "chapters", own_chapter(OWN_ITEMS[MY_QUESTION]))
+        self.picker().connect(self.known.token)
+
+    @property
+    def state(self) -> ClassState:
+        return self.campus.site[Classes].preload(self.known.id).state
+
+    def picker(self) -> TeacherPage:
+        return self.campus.page(self.moodle.deep_linking_claims(self.moodle.teacher, self.moodle.course, self.tool))
+
+    def add(self, *chapters: str) -> list[Activity]:
+        return self.moodle.save_deep_link(self.moodle.course, self.tool, self.picker().pick(*chapters))
+
+    def enter(self, student: User, activity: Activity) -> list[str]:
+        """Return the chapters that a student gets, a few seconds from now."""
+        self.campus.now_s += 5
+        answer = self.campus.launch(self.moodle.claims(student, activity))
+        assert answer.status_code == 303, answer.text
+        self.known.students[student] = answer.location.split("#student=")[1]
+        return self.known.chapters_of(student)
+
+    def solve(self, student: User) -> Any:
+        """Hand in a puzzle of the chapter Replication, as from the course."""
+        return self.known.ask("POST", f"solutions/lesson-{LESSON}", {"proof": log_proof(*puzzle(LESSON))}, student)
+
+    def later(self, seconds: int = 1_000) -> Any:
+        """Return the report once it's quiet."""
+        for pause_s in (seconds, 5, 5):
+            self.campus.now_s += pause_s
+            self.known.ask("GET", "gradebook")
+            self.campus.work()
+        return self.known.ask("GET", "gradebook")
+
+    def grades(self, student: User, *activities: Activity) -> list[float | None]:
+        return [self.moodle.grade(activity, student) for activity in activities]
+
+
+@pytest.fixture
+def term() -> Iterator[Term]:
+    with open_campus() as campus:
+        yield Term(campus)
+
+
+def reasons(report: Any) -> list[str]:
+    return [found["reason"] for found in (*report["differences"], *report["warnings"], *report["notes"])]
+
+
+# Restrictions
+
+
+def test_a_student_gets_neither_the_chapter_nor_a_zero_of_an_activity_that_they_cannot_open(term: Term) -> None:
+    moodle = term.moodle
+    replication, quorums, quiz = term.add("replication", "quorums", "c1")
+    assert term.enter(moodle.fay, replication) == ["replication", "quorums", "c1"]
+    quorums.group = frozenset({moodle.dev.id})
+    quiz.from_s = moodle.now() + 30 * DAY_S
+    assert term.enter(moodle.fay, replication) == ["replication"]
+    assert term.enter(moodle.dev, replication) == ["replication", "quorums"]
+
+    term.solve(moodle.fay)
+    report = term.later(8 * DAY_S)
+    assert term.grades(moodle.fay, replication, quorums, quiz) == [1, None, None]
+    assert term.grades(moodle.dev, replication, quorums, quiz) == [0, 0, None]
+    assert (report["status"], reasons(report)) == ("arrived", ["restricted", "restricted"])
+
+
+def test_a_zero_is_never_sent_on_the_strength_of_an_old_member_list(term: Term) -> None:
+    [quorums] = term.add("quorums")
+    term.enter(term.moodle.fay, quorums)
+    term.known.assign("quorums", 60)
+    term.later(0)
+    quorums.group = frozenset()
+    term.campus.now_s += 60
+    term.campus.work()
+    assert term.moodle.scores == []
+
+
+def test_points_follow_a_student_to_another_group_and_stay_when_that_closes(term: Term) -> None:
+    dev = term.moodle.dev
+    [first] = term.add("replication")
+    second = term.moodle.duplicate(first)
+    first.group, second.group = frozenset({dev.id}), frozenset()
+    term.enter(dev, first)
+    term.solve(dev)
+    assert reasons(term.later()) == ["restricted"]
+    assert term.grades(dev, first, second) == [1, None]
+    first.group, second.group = second.group, first.group
+    term.later()
+    assert term.grades(dev, first, second) == [None, 1]
+    second.until_s = 0
+    term.later()
+    assert term.grades(dev, first, second) == [None, 1]
+
+
+def test_only_work_from_before_an_activity_closed_gets_into_its_column(term: Term) -> None:
+    moodle = term.moodle
+    replication, quorums = term.add("replication", "quorums")
+    for student in (moodle.dev, moodle.fay):
+        term.enter(student, quorums)
+    term.solve(moodle.dev)
+    replication.until_s = 0
+    term.enter(moodle.fay, quorums)
+    term.campus.now_s += 1
+    assert term.solve(moodle.fay)["result"] is None
+    term.campus.restart()
+    term.later()
+    assert [moodle.grade(replication, student) for student in (moodle.dev, moodle.fay)] == [1, None]
+    replication.until_s = 2**40
+    term.later()
+    assert moodle.grade(replication, moodle.fay) == 1
+
+
+def test_in_an_outage_a_newcomer_only_gets_the_restricted_chapter_that_they_came_through(term: Term) -> None:
+    moodle = term.moodle
+    _, quorums, quiz = term.add("replication", "quorums", "c1")
+    quorums.group = quiz.group = frozenset({moodle.dev.id})
+    term.later()
+    moodle.intercept = lambda: abort(503) if "services" in request.path else None
+    assert term.enter(moodle.dev, quorums) == ["replication", "quorums"]
+    moodle.intercept = lambda: None
+    term.later()
+    assert term.known.chapters_of(moodle.dev) == ["replication", "quorums", "c1"]
+
+
+def test_an_activity_without_a_grade_says_so_and_its_restriction_applies(term: Term) -> None:
+    moodle = term.moodle
+    [replication] = term.add("replication")
+    ungraded = moodle.add_content_item(moodle.course, term.tool, {"custom": {"chapter": "c1"}})
+    ungraded.group = frozenset({moodle.dev.id})
+    page = term.campus.page(moodle.claims(moodle.teacher, ungraded)).submit("assign")
+    assert "has no grade in Moodle" in page.text
+    assert "has no grade in Moodle" not in term.campus.page(moodle.claims(moodle.teacher, replication)).text
+    assert term.enter(moodle.fay, replication) == ["replication"]
+    moodle.delete(ungraded)
+    assert term.enter(moodle.fay, replication) == ["replication", "c1"]
+
+
+def test_a_picked_chapter_only_counts_once_it_is_saved(term: Term) -> None:
+    opens_ms = 1000 * (term.campus.now_s + DAY_S)
+    answer = term.picker().submit("add", chapter=["c1"], **{"opens.c1": opens_ms})
+    term.picker().pick("quorums")
+    assert term.later()["status"] == "arrived"
+    assert not term.state.coursework.assignments
+
+    term.moodle.save_deep_link(term.moodle.course, term.tool, answer.forms[0][1]["JWT"])
+    term.campus.restart()
+    assert reasons(term.later()) == ["hidden", "not_open"]
+    assert {name: own.opens_ms for name, own in term.state.coursework.assignments.items()} == {"c1": opens_ms}
+
+    # The deadline from the canceled form has passed.
+    term.later(8 * DAY_S)
+    by_hand = term.moodle.add_activity(term.moodle.course, term.tool, "Quorums", "quorums")
+    assert term.enter(term.moodle.dev, by_hand) == ["c1"]
+
+
+def test_a_launch_assigns_its_picked_chapter_even_without_a_reading(term: Term) -> None:
+    [quorums] = term.add("quorums")
+    term.moodle.intercept = lambda: abort(503) if "services" in request.path else None
+    assert term.enter(term.moodle.dev, quorums) == ["quorums"]
+
+
+# A new term
+
+
+@pytest.mark.parametrize("is_from_3_1", [False, True])
+def test_new_columns_get_no_grades_until_the_teacher_has_chosen(term: Term, is_from_3_1: bool) -> None:
+    moodle = term.moodle
+    replication, quorums = term.add("replication", "quorums")
+    term.enter(moodle.dev, replication)
+    term.known.assign("quorums", 7 * DAY_S, opens_in_s=DAY_S)
+    term.later(8 * DAY_S)
+    if is_from_3_1:
+        term.state.platform.activities.clear()
+    moodle.remove_grade_items(moodle.course)
+    assert term.later()["status"] == "new_term"
+    assert term.grades(moodle.dev, replication, quorums) == [None, None]
+
+    term.known = KnownClass(
+        term.campus, *term.campus.page(moodle.claims(moodle.teacher, replication)).new_term().access
+    )
+    assignment = term.state.coursework.assignments["quorums"]
+    assert assignment.due_ms - assignment.opens_ms == 6_000 * DAY_S
+    term.enter(moodle.eve, replication)
+    term.later(30 * DAY_S)
+    # Version 3.1 didn't log the activities, so their columns stay unknown until someone opens them.
+    assert term.grades(moodle.eve, replication, quorums) == [0, None if is_from_3_1 else 0]
+    assert term.grades(moodle.dev, replication, quorums) == [None, None]
+
+
+def test_an_activity_that_is_deleted_and_added_again_is_no_new_term(term: Term) -> None:
+    [quorums] = term.add("quorums")
+    term.enter(term.moodle.dev, quorums)
+    term.later(8 * DAY_S)
+    term.moodle.delete(quorums)
+    [again] = term.add("quorums")
+    assert (term.later()["status"], term.grades(term.moodle.dev, again)) == ("arrived", [0])
+
+
+def test_an_outage_or_a_wait_is_never_called_a_new_term(term: Term, monkeypatch: pytest.MonkeyPatch) -> None:
+    moodle = term.moodle
+    [quorums] = term.add("quorums")
+    term.enter(moodle.dev, quorums)
+    term.later(8 * DAY_S)
+    monkeypatch.setattr(arrivals, "NEWCOMER_WAIT_S", 0.1)
+    may_answer = threading.Event()
+
+    def hang() -> None:
+        may_answer.wait(30)
+
+    for fault in (lambda: abort(503), hang):
+        moodle.intercept = lambda fault=fault: fault() if "services" in request.path else None
+        term.campus.now_s += 5
+        answer = term.campus.launch(moodle.claims(moodle.eve, quorums))
+        assert (answer.status_code, "Try again in a minute" in answer.text) == (503, True)
+    may_answer.set()
+    monkeypatch.undo()
+    assert term.enter(moodle.eve, quorums) == ["quorums"]
+
+
+def test_a_student_who_joins_during_a_reading_is_not_missed(term: Term) -> None:
+    [quorums] = term.add("quorums")
+    term.enter(term.moodle.dev, quorums)
+    before = comparison.Reading([], learners={}, seq=term.state.seq)
+    term.enter(term.moodle.fay, quorums)
+    assert terms.suspect(term.state, before, 2**42) == []
+    after = comparison.Reading([], learners={}, seq=term.state.seq)
+    assert terms.suspect(term.state, after, 0) == [events.NewTermSuspected("students_gone")]
+
+
+# A class arrives
+
+
+def test_a_class_that_arrives_together_shares_one_reading(term: Term) -> None:
+    moodle = term.moodle
+    activities = term.add("replication", "quorums", "c1")
+    students = [moodle.add_user(f"Student {number}") for number in range(12)]
+    for student in students:
+        moodle.enroll(moodle.course, student)
+    activities[2].group = frozenset({students[0].id})
+    term.campus.now_s += 5
+    moodle.exchanges.clear()
+
+    def launch(place: int) -> int:
+        return term.campus.launch(moodle.claims(students[place], activities[place % 2])).status_code
+
+    with ThreadPoolExecutor(len(students)) as pool:
+        assert set(pool.map(launch, range(len(students)))) == {303}
+    read = [exchange.path.rpartition("/")[2] for exchange in moodle.exchanges if "services" in exchange.path]
+    assert sorted(read) == ["lineitems", *["memberships"] * 4, *["results"] * 3]
+    members = [term.state.people.users[student.id] for student in students]
+    assert [term.state.is_open("c1", member, 2**42) for member in members] == [True] + [False] * 11
+
+
+def test_readings_that_say_nothing_new_do_not_grow_the_log(term: Term) -> None:
+    replication, quorums = term.add("replication", "quorums")
+    quorums.group = frozenset({term.moodle.dev.id})
+
+    def log_length() -> int:
+        for student in (term.moodle.dev, term.moodle.fay):
+            term.enter(student, replication)
+        term.later()
+        return len(list(read_log(term.campus.site[Classes].store, term.known.id)))
+
+    assert log_length() == log_length()
+
+
+# One cause, one message
+
+
+def test_a_scale_gets_one_message_about_its_column_and_an_override_one_about_its_cell(term: Term) -> None:
+    moodle = term.moodle
+    replication, quorums = term.add("replication", "quorums")
+    assert replication.column
+    assert quorums.column
+    replication.column.use_scale(steps=3)
+    term.enter(moodle.dev, replication)
+    term.solve(moodle.dev)
+    assert reasons(term.later()) == ["recalculated"]
+
+    term.enter(moodle.fay, replication)
+    moodle.override(quorums.column, moodle.fay, 2)
+    term.later(8 * DAY_S)
+    term.known.ask("POST", "gradebook")
+    assert reasons(term.later()) == ["overridden", "recalculated"]
+    moodle.override(quorums.column, moodle.dev, 2)
+    assert reasons(term.later()) == ["recalculated", "all_overridden"]
+
+
+def test_a_reset_is_noticed_in_a_column_with_a_scale(term: Term) -> None:
+    [replication] = term.add("replication")
+    assert replication.column
+    replication.column.use_scale(steps=3)
+    term.enter(term.moodle.dev, replication)
+    term.later(8 * DAY_S)
+    term.moodle.reset_course(term.moodle.course, unenroll=False)
+    assert term.later()["status"] == "new_term"
+
+
+def test_a_locked_column_gets_one_message(term: Term) -> None:
+    [quorums] = term.add("quorums")
+    assert quorums.column
+    for student in (term.moodle.dev, term.moodle.fay):
+        term.enter(student, quorums)
+        term.moodle.lock(quorums.column, student)
+    assert reasons(term.later(8 * DAY_S)) == ["all_locked"]
+
+
+@pytest.mark.parametrize("is_opened", [False, True])
+@pytest.mark.parametrize(
+    ("fault", "status", "advice"),
+    [("drops_authorization", "unauthorized", "Authorization header"), ("blocks_tools", "no_keys", "/lti/jwks")],
+)
+def test_services_that_refuse_us_get_one_message_until_they_work(
+    term: Term, monkeypatch: pytest.MonkeyPatch, is_opened: bool, fault: str, status: str, advice: str
+) -> None:
+    def doctor() -> str:
+        return CliRunner().invoke(main, ["doctor"], env=term.campus.settings).output
+
+    moodle = term.moodle
+    replication, quorums = term.add("replication", "quorums")
+    term.enter(moodle.dev, replication if is_opened else quorums)
+    assert "can read the columns of “Databases”" in " ".join(doctor().split())
+
+    with monkeypatch.context() as broken:
+        broken.setattr(moodle, fault, True)
+        term.solve(moodle.dev)
+        for _ in range(6):
+            report = term.later(DAY_S // 2)
+            assert (report["status"], report["http_status"]) == (status, 401 if status == "unauthorized" else 404)
+            assert set(reasons(report)) <= {"waiting"}
+        assert advice in " ".join(doctor().split())
+    assert (term.later()["status"], term.grades(moodle.dev, replication)) == ("arrived", [1])
+
+
+def test_a_column_gets_the_maximum_of_its_new_chapter(term: Term) -> None:
+    [activity] = term.add("quorums")
+    column = activity.column
+    assert column
+    term.later()
+    term.picker().pick("c1")
+    activity.custom["chapter"] = column.resource_id = f"{term.known.id}.c1"
+    column.tag = "max=1"
+    old_maximum = column.maximum
+    term.later()
+    assert column.maximum == 1
+    column.rescale(old_maximum)
+    term.later()
+    assert column.maximum == old_maximum

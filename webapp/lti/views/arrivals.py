@@ -1,0 +1,98 @@
+"""Look at the platform before someone comes into a class: for signs of a reset, and for what they can open.
+
+Call everything here without the lock.
+"""
+
+import time
+from contextlib import suppress
+
+from engine.model.outcomes import Refused
+from webapp.classroom.registry import Classes
+from webapp.lti import activities, comparison, roster, terms
+from webapp.lti.comparison import Reading
+from webapp.lti.launches import Launch
+from webapp.lti.readings import Readings, Snapshot
+from webapp.lti.services import Unavailable
+from webapp.lti.views import connections
+from webapp.server.requests import register_status
+from webapp.server.site import site
+
+# For a launch, a reading of this age is enough.
+FRESH_MS = 3_000
+# How long someone waits for a reading. If they were here before, the class already knows most of what it would say.
+NEWCOMER_WAIT_S = 25
+WAIT_S = 5
+
+register_status(409, "new_term_pending")
+register_status(503, "platform_unavailable")
+
+
+def check_for_teacher(class_id: str) -> None:
+    """Read the course, because a teacher may just have changed it."""
+    if not connections.state_of(class_id).platform.new_term_sign:
+        with suppress(Unavailable):
+            site()[Readings].new(class_id, WAIT_S)
+    _assign_saved(class_id)
+
+
+def check_for_student(class_id: str, launch: Launch) -> Reading | None:
+    """Return a recent reading, unless the launch needs none or the platform fails.
+
+    While a deadline is still ahead, an outage keeps no one out. Grades are only sent after another reading.
+
+    Raises:
+        Refused: new_term_pending or platform_unavailable, only for a newcomer.
+    """
+    classes = site()[Classes]
+    state = connections.state_of(class_id)
+    is_newcomer = roster.is_newcomer(state, launch)
+    reading = None
+    is_down = False
+    if (is_newcomer or state.platform.services.members) and not state.platform.new_term_sign:
+        try:
+            reading = _recent_reading(class_id, launch.sub, NEWCOMER_WAIT_S if is_newcomer else WAIT_S)
+        except Unavailable as outage:
+            is_down = outage.status != "denied"
+
+    with connections.changing(class_id) as state:
+        # The teacher may have made a choice during the reading.
+        if reading and state.platform.course == launch.course and reading.seq >= state.grades.course_seq:
+            news = terms.suspect(state, reading, classes.wall_ms(), for_newcomer=True) if is_newcomer else []
+            with suppress(Refused):
+                classes.record(class_id, "class", [*news, *comparison.new_resource_ids(state, reading)])
+    if is_newcomer:
+        if state.platform.new_term_sign or state.platform.course != launch.course:
+            raise Refused("new_term_pending")
+        if is_down and terms.is_over(state, classes.wall_ms()):
+            raise Refused("platform_unavailable")
+    _assign_saved(class_id)
+    return reading
+
+
+def _recent_reading(class_id: str, user: str, wait_s: float) -> Reading:
+    """Return a reading that knows the class's activities and this user, or else a new one. Raises Unavailable."""
+    readings = site()[Readings]
+    until_s = time.monotonic() + wait_s
+
+    def usable() -> Snapshot | None:
+        state = connections.state_of(class_id)
+        snapshot = readings.latest(state)
+        is_fresh = snapshot is not None and snapshot.is_fresh(state, site()[Classes].wall_ms(), FRESH_MS)
+        return snapshot if snapshot and is_fresh and snapshot.reading.is_enrolled(user) is not False else None
+
+    if snapshot := usable():
+        return snapshot.reading
+    # A reading that's already in progress may be from before they were enrolled. The next one is as good as it gets.
+    was_in_progress = readings.is_in_progress(class_id)
+    snapshot = readings.shared(class_id, wait_s)
+    if was_in_progress and not usable():
+        snapshot = readings.shared(class_id, until_s - time.monotonic())
+    return snapshot.reading
+
+
+def _assign_saved(class_id: str) -> None:
+    """A launch shows that its activity was saved, even if there's no reading."""
+    classes = site()[Classes]
+    with suppress(Refused), connections.changing(class_id) as state:
+        if not state.platform.new_term_sign:
+            classes.record(class_id, "class", activities.assign_saved(state, classes.wall_ms()))
