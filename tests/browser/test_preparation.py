@@ -66,5 +66,5 @@ def test_a_teacher_sees_a_steps_notes_and_its_text_together(server: Server, open
     teacher = open_page(address, LAPTOP, ready=lambda page: page.wait_for_selector("#live-step-notes p"))
     for step in ("differ", "puzzle"):
         known.do("go_to_step", step=step)
-        for part in ("#live-notes", f"#step-{step} .frame-story > p:not([hidden])", f"#step-{step} .goal"):
+        for part in ("#live-notes", f"#step-{step} .frame-story > p:visible", f"#step-{step} .goal"):
             expect(teacher.locator(part).first).to_be_in_viewport(ratio=0.99)

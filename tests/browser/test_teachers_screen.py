@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
+from engine.scenarios.starts import DISTANCE_US
 from tests.support import ROOT
 from tests.support.browser.lecture_hall import LectureHall, check_pages, offers, press
 from tests.support.browser.pages import Open, faster, reveal, settled
@@ -303,9 +304,9 @@ def test_the_class_returns_from_what_if_and_the_sandbox_after_a_reload_and_a_cra
         assert phone.locator("#overlay").evaluate("(overlay) => overlay.clientHeight") > 200
         hall.press("Close the card")
 
-        teacher.click("#vary-delays")
-        teacher.wait_for_function("quorumscope.view.scene.cluster.latency === 'LNKD-DISK'")
-        expect(teacher.locator("#vary-delays")).to_be_hidden()
+        teacher.click("#add-distance")
+        teacher.wait_for_function(f"quorumscope.view.scene.cluster.distance_us === {DISTANCE_US}")
+        expect(teacher.locator("#add-distance")).to_be_hidden()
 
         # Closing the dialog moves the focus, and Space is still the large button's.
         teacher.click("#more > summary")

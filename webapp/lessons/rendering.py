@@ -322,7 +322,7 @@ def render_for_students(lesson: Lesson, language: Language) -> str:
     A comment takes the place of each piece of text. It has the piece's index in ``withheld_words``.
     """
     sections = _render_sections(lesson, language)
-    later_sections = sections[_end_of_round(lesson, 0) :]
+    later_sections = sections[_after_next_vote(lesson, 0) :]
     for index, (element, is_tail) in enumerate(list(_pieces_of_text(later_sections))):
         placeholder = etree.Comment(f"words {index}")
         if is_tail:
@@ -336,12 +336,12 @@ def render_for_students(lesson: Lesson, language: Language) -> str:
 
 def withheld_words(lesson: Lesson, language: Language, step_id: str) -> list[str]:
     """Return what ``render_for_students`` leaves out, up to the next vote. Raises Refused("unknown_step")."""
-    end = _end_of_round(lesson, lesson.experiment.place(step_id))
-    sections = _render_sections(lesson, language)[_end_of_round(lesson, 0) : end]
+    end = _after_next_vote(lesson, lesson.experiment.place(step_id))
+    sections = _render_sections(lesson, language)[_after_next_vote(lesson, 0) : end]
     return [element.tail if is_tail else element.text for element, is_tail in _pieces_of_text(sections)]
 
 
-def _end_of_round(lesson: Lesson, place: int) -> int:
+def _after_next_vote(lesson: Lesson, place: int) -> int:
     """Return the place after the first prediction from ``place`` on, or else after the last step."""
     steps = lesson.experiment.steps
     return next((i + 1 for i in range(place, len(steps)) if steps[i].kind == "predict"), len(steps))

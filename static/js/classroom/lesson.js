@@ -120,11 +120,11 @@ class ClassStepView extends StepView {
 export class LiveLesson {
   /**
    * @param {App} app @param {Classroom} classroom @param {LessonPlan} lesson
-   * @param {(place: number) => boolean} [hasWords] whether a step's text is on the page
+   * @param {(place: number) => boolean} [requestWords] returns true once a step's text is on the page
    */
-  constructor(app, classroom, lesson, hasWords = () => true) {
+  constructor(app, classroom, lesson, requestWords = () => true) {
     this.app = app;
-    this.hasWords = hasWords;
+    this.requestWords = requestWords;
     this.classroom = classroom;
     this.course = new ClassCourse(lesson, classroom);
     /** It starts once the class's step is known. @type {ClassCard | null} */
@@ -146,7 +146,7 @@ export class LiveLesson {
     const choice = poll?.choices[ownView.choice ?? ownView.first_choice ?? -1];
     if (choice && poll.step && course.answer(poll.step) !== choice) course.choose(choice, poll.step);
     const place = course.steps.findIndex(({ id }) => id === classView.step);
-    if (!this.hasWords(place)) return;
+    if (!this.requestWords(place)) return;
     if (place >= 0 && place !== course.place) {
       forgetHandIn();
       course.goTo(place);

@@ -28,6 +28,8 @@ import { ViewSharing } from "./shared_view.js";
 const RETRY_MS = 2000;
 /** In peer instruction, a discussion helps most if this share of the first votes is right. */
 const DISCUSS = { from: 0.3, to: 0.7 };
+/** A new sandbox's distance (engine/scenarios/starts.py), and the delays of real disks. */
+const REAL_NETWORK = { distance_us: 2500, latency: "LNKD-DISK" };
 /** With more students, the seats are only dots. */
 const LARGE_SEATS_MAX = 48;
 /** How many raised hands the side column names. The door's menu has all. */
@@ -73,9 +75,9 @@ export class TeacherScreen {
       app.redraw();
     });
     byId("quorum").parentElement?.prepend(byId("all-settings"));
-    // With a lesson's even delays, no read overtakes a write, however small the quorums are.
-    onClick("vary-delays", () => void app.actions.send({ type: "configure", latency: "LNKD-DISK" }));
-    byId("distance").after(byId("vary-delays"));
+    // In a lesson, each message takes equally long. Then no read overtakes a write, however small the quorums are.
+    onClick("add-distance", () => void app.actions.send({ type: "configure", ...REAL_NETWORK }));
+    byId("distance").after(byId("add-distance"));
     // The class sees both clusters and their captions, but has no room for these figures.
     if (!app.boot.lesson) byId("live-notes").before(byId("sides"));
     byId("live-door").addEventListener("toggle", () => this.show());
@@ -156,7 +158,8 @@ export class TeacherScreen {
 
   /** @param {View} view */
   draw({ scene }) {
-    byId("vary-delays").hidden = !this.classroom.classView?.item?.is_what_if || scene.cluster.latency !== "EVEN";
+    const hasDistance = scene.cluster.distance_us > 0 || scene.cluster.datacenters.length > 1;
+    byId("add-distance").hidden = !this.classroom.classView?.item?.is_what_if || hasDistance;
     if (this.room !== this.app.run.room) this.show();
     // New controls have to wait for the vote, too.
     if (this.app.held !== null) hold(true);

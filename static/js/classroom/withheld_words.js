@@ -16,7 +16,7 @@ export class WithheldWords {
     this.lesson = lesson;
     this.onArrival = onArrival;
     /** How many steps have their words. */
-    this.stepCount = this.endOfRound(0);
+    this.stepCount = this.afterNextVote(0);
     this.isLoading = false;
   }
 
@@ -34,14 +34,14 @@ export class WithheldWords {
     if ("error" in answer) await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     else {
       fillIn(answer.pieces);
-      this.stepCount = this.endOfRound(place);
+      this.stepCount = this.afterNextVote(place);
     }
     this.isLoading = false;
     this.onArrival();
   }
 
   /** Return the place after the first prediction from `place` on, or else after the last step. @param {number} place */
-  endOfRound(place) {
+  afterNextVote(place) {
     const { steps } = this.lesson;
     return steps.findIndex(({ kind }, i) => i >= place && kind === "predict") + 1 || steps.length;
   }

@@ -520,7 +520,9 @@ export class CoachView {
     if (isPuzzle) {
       if (!isChangingRoom(state)) puzzle.credit(isShowing);
       void puzzle.handIn();
-      setText(this.puzzleStatus, puzzle.statusText(used.length + queued.length, mayAct, this.isPuzzleBusy(facts)));
+      const status = puzzle.statusText(used.length + queued.length, mayAct, this.isPuzzleBusy(facts));
+      // A solution's actions all count from its start, long before it has reached the goal.
+      setText(this.puzzleStatus, isShowing && !puzzle.isSolved ? "" : status);
       this.ending.show(puzzle.isSolved, puzzle.solution.isOwn, sentBy(state, puzzle.solved_us).length);
     } else this.ending.show(step.is_puzzle && course.isDone, this.worksheets.current?.mode === "by_hand");
 

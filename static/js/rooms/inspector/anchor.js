@@ -58,9 +58,11 @@ export class Anchor {
     const { card } = this;
     if (card.hidden) return;
     const size = { width: card.offsetWidth, height: card.scrollHeight + card.offsetHeight - card.clientHeight };
-    const window = { width: document.documentElement.clientWidth, height: innerHeight };
+    // A teacher's buttons are at the window's bottom, and must stay within reach.
+    const height = document.querySelector(".remote")?.getBoundingClientRect().top ?? innerHeight;
+    const window = { width: document.documentElement.clientWidth, height };
     this.placement ??= placeCard(size, this.findThing(), obstacles(), window);
-    const { x, y } = boxOf(this.placement, size, innerHeight);
+    const { x, y } = boxOf(this.placement, size, height);
     Object.assign(card.style, { left: `${x}px`, top: `${y}px`, maxHeight: `${this.placement.maxHeight}px` });
   }
 }
