@@ -832,7 +832,7 @@ export interface ClusterStill {
  * Something about whole `columns` of a platform's gradebook, with their `labels` if we can read them.
  */
 export interface ColumnNote {
-  readonly reason: "all_locked" | "all_overridden" | "hidden" | "no_column" | "no_known_column" | "not_open" | "other_grades" | "recalculated" | "restricted" | "scaled" | "two_columns" | "unknown_column" | "withdrawn";
+  readonly reason: "all_locked" | "all_overridden" | "hidden" | "no_column" | "no_known_column" | "no_member_list" | "not_open" | "other_grades" | "recalculated" | "restricted" | "scaled" | "two_columns" | "unknown_column" | "withdrawn";
   readonly chapter: string | null;
   readonly columns: string[];
   readonly labels: string[];
@@ -3763,6 +3763,7 @@ export interface StudentIdentity {
  *     claims: The ID of the earlier student who they claim to be.
  *     attended: When they came to a live class.
  *     results: By chapter, and then by the key of the item.
+ *     closed: The assigned chapters that they don't get at the moment.
  */
 export interface StudentResults {
   readonly id: string;
@@ -3774,6 +3775,7 @@ export interface StudentResults {
   readonly was_link_replaced: boolean;
   readonly attended: number[];
   readonly results: Record<string, Record<string, ItemResult>>;
+  readonly closed: string[];
 }
 
 /**

@@ -1,5 +1,6 @@
 """What a teacher's page says about Moodle's gradebook."""
 
+import re
 import time
 from pathlib import Path
 
@@ -57,15 +58,20 @@ def test_a_teacher_learns_what_is_wrong_in_moodle_and_fixes_it(open_page: Open, 
             expect(dialog(page)).to_contain_text("Authorization header")
 
 
-def test_a_teacher_sets_an_opening_date_and_clears_it(open_page: Open, server: Server) -> None:
+def test_a_teacher_sets_an_opening_date_and_opens_it_early(open_page: Open, server: Server) -> None:
     known = new_class(server)
     known.do("assign", chapter="quorums", due_ms=4_000_000_000_000)
     student = open_assignments(open_page, known, known.join("Mia"))
     page = open_grid(open_page, known)
-    for typed, text in (("2090-03-01T08:00", "Your next assignment opens"), ("", "0 of")):
-        page.get_by_role("button", name="Due ").click()
-        dialog(page).get_by_label("Opening date").fill(typed)
-        press(dialog(page), "Save")
-        expect(page.locator(".class-grid").get_by_text("Opens ")).to_have_count(1 if typed else 0)
-        student.reload()
-        expect(student.get_by_role("main")).to_contain_text(text)
+    page.get_by_role("button", name="Due ").click()
+    dialog(page).get_by_label("Opening date").fill("2090-03-01T08:00")
+    press(dialog(page), "Save")
+    expect(page.locator(".class-grid")).to_contain_text(re.compile("Opens Mar 1.*Mia.*Not open", re.S))
+    student.reload()
+    expect(student.get_by_role("main")).to_contain_text("Your next assignment opens")
+
+    page.get_by_role("button", name="Due ").click()
+    press(dialog(page), "Open now")
+    expect(page.locator(".class-grid")).to_contain_text("0 of 1 finished")
+    student.reload()
+    expect(student.get_by_role("main")).to_contain_text("0 of 8 points")

@@ -48,6 +48,8 @@ def test_a_teacher_brings_a_class_into_the_frame_and_starts_its_next_term(open_p
             expect(last.get_by_label("Deadline for")).to_have_value("2090-03-12T12:00")
             week_later_ms = page.evaluate("new Date('2090-03-12T12:00:59.999').getTime()")
             expect(last.locator(".deadline [type=hidden]")).to_have_value(str(week_later_ms))
+            last.get_by_label("Opening date for").fill("2091-01-01T08:00")
+            expect(last.get_by_label("Deadline for")).to_have_value("2091-01-08T23:59")
             last.get_by_role("checkbox").uncheck()
             frame.get_by_label("Opening date for Quorums").fill("2090-03-01T08:00")
             frame.get_by_role("button", name="Add to the course").click()

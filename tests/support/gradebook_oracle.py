@@ -23,6 +23,11 @@ def chapter_of(activity: Activity) -> str:
     return activity.custom["chapter"].rpartition(".")[2]
 
 
+def is_listed_for(activity: Activity, student: User, now_s: float) -> bool:
+    """A tool without the member list can't know of any restriction."""
+    return READ_MEMBERS not in activity.tool.scopes or activity.is_available(student, now_s)
+
+
 @dataclass
 class KnownClass:
     """What the test has done with a class.
@@ -71,16 +76,17 @@ class KnownClass:
         return [activity for activity in all_activities if chapter_of(activity) == chapter and self.can_find(activity)]
 
     def admitting(self, course: Course, chapter: str, student: User) -> list[Activity]:
-        """Return those that the member list opens to a student. A tool without that list can't know better."""
-        return [
-            activity
-            for activity in self.activities(course, chapter)
-            if READ_MEMBERS not in activity.tool.scopes or activity.is_available(student, self.campus.moodle.now())
-        ]
+        """Return those that the member list opens to a student."""
+        now_s = self.campus.moodle.now()
+        return [activity for activity in self.activities(course, chapter) if is_listed_for(activity, student, now_s)]
 
     def should_get(self, course: Course, chapter: str, student: User) -> bool:
-        is_admitted = self.admitting(course, chapter, student) or not self.activities(course, chapter)
-        return bool(is_admitted) and self.has_opened(chapter)
+        moodle = self.campus.moodle
+        is_admitted = bool(self.admitting(course, chapter, student))
+        if not self.activities(course, chapter):
+            unknown = [activity for activity in moodle.activities_of(course) if not self.can_find(activity)]
+            is_admitted = all(is_listed_for(activity, student, moodle.now()) for activity in unknown)
+        return is_admitted and self.has_opened(chapter)
 
     def can_find(self, activity: Activity) -> bool:
         return activity in self.opened or bool(activity.column and activity.column.resource_id)
@@ -110,7 +116,10 @@ def _earned(known: KnownClass) -> Iterator[Earned]:
         own = {sheet["chapter"]: sheet for sheet in known.ask("GET", "assignments", student=student)["assignments"]}
         for chapter in CHAPTERS:
             place = next(place for place, heading in enumerate(header) if heading.startswith(titles[chapter]))
-            points, maximum = int(row[place]), int(re.findall(r"\d+", header[place])[-1])
+            assert (row[place] == "") == (chapter not in own and row[place] in ("", "0")), (
+                "only a closed chapter has no 0"
+            )
+            points, maximum = int(row[place] or 0), int(re.findall(r"\d+", header[place])[-1])
             visible: int | None = None
             if assignment := own.get(chapter):
                 results = assignment["results"].values()
@@ -164,8 +173,9 @@ def _warnings(
             yield "no_known_column" if None in columns else "no_column", chapter, [], True
         listed = [user for user in known.campus.moodle.users.values() if _is_listed(course, user)]
         in_two = {user for user in listed if len(known.admitting(course, chapter, user)) > 1}
-        if len(own) > 1 and (in_two or not listed):
-            yield "two_columns", chapter, own, not in_two.isdisjoint(known.students)
+        has_two = any(sum(bool(column.points(user)) for column in own) > 1 for user in known.students)
+        if len(own) > 1 and (in_two or has_two or not listed):
+            yield "two_columns", chapter, own, has_two or not in_two.isdisjoint(known.students)
         if mixed := [column for column in own if any(column.points(user) is not None for user in strangers)]:
             yield "other_grades", chapter, mixed, True
         for column in own:
@@ -184,8 +194,8 @@ def _is_listed(course: Course, user: User) -> bool:
 
 def _wanted_points(known: KnownClass, course: Course, earned: Earned, activity: Activity) -> list[int | None]:
     """Return what may be in a cell. There's a choice if the student can't open the chapter, so their page lacks it."""
-    # The point for the teacher's own question may be hidden.
-    kept: list[int | None] = [None, *(points for points in (earned.points, earned.points - 1) if points > 0)]
+    # The point for the teacher's own question may be hidden, and others may be from after the activity closed.
+    kept: list[int | None] = [None, *range(1, earned.points + 1)]
     activities = known.activities(course, earned.chapter)
     is_restricted = any(own.group is not None or own.from_s or own.until_s < math.inf for own in activities)
     if is_restricted and not _is_listed(course, earned.student):

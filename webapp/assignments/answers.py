@@ -131,6 +131,7 @@ class StudentResults(StudentIdentity, frozen=True):
         claims: The ID of the earlier student who they claim to be.
         attended: When they came to a live class.
         results: By chapter, and then by the key of the item.
+        closed: The assigned chapters that they don't get at the moment.
     """
 
     student_id: str
@@ -139,6 +140,7 @@ class StudentResults(StudentIdentity, frozen=True):
     was_link_replaced: bool
     attended: list[int]
     results: dict[str, dict[str, ItemResult]]
+    closed: list[str]
 
 
 class RemovedStudent(StudentIdentity, frozen=True):
@@ -160,7 +162,7 @@ GradeReason: TypeAlias = Literal[
 ]
 ColumnReason: TypeAlias = Literal[
     "no_column", "no_known_column", "two_columns", "unknown_column", "withdrawn", "other_grades", "hidden", "scaled",
-    "recalculated", "all_overridden", "all_locked", "restricted", "not_open",
+    "recalculated", "all_overridden", "all_locked", "restricted", "not_open", "no_member_list",
 ]  # fmt: skip
 # Why nothing gets through: the platform is down, gives us no access token, can't check our keys, or ignores its token.
 PlatformFailure: TypeAlias = Literal["unreachable", "denied", "no_keys", "unauthorized"]

@@ -85,11 +85,11 @@ def for_student(context: SummaryContext, lecture_id: str, member_id: str) -> Lec
         return structs.replace(question, choice=choice, first_choice=_own_choice(poll.votes[0], own_ids))
 
     numbers = [poll.number for poll in lecture.polls if poll.has_vote_of(own_ids)]
-    own_chapters = (
+    as_assigned_to_them = (
         chapter if state.is_open(chapter.id, member_id, now_ms) else structs.replace(chapter, due_ms=None)
         for chapter in _chapters(context, state, lecture)
     )
-    chapters = [chapter for chapter in own_chapters if chapter.number or chapter.due_ms is not None]
+    chapters = [chapter for chapter in as_assigned_to_them if chapter.number or chapter.due_ms is not None]
     return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, lazy(map(described, numbers)))
 
 

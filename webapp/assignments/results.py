@@ -188,12 +188,14 @@ def results_csv(
     title_of: Callable[[Item], str],
     decimal: DecimalMark,
     words: Language,
+    now_ms: int,
     yield_control: Callable[[], None] = lambda: None,
 ) -> Iterator[str]:
     """Yield a row for each student. It starts with a byte order mark, so that spreadsheets read it as UTF-8.
 
     Args:
         titles: The chapters' titles by their IDs.
+        now_ms: A chapter that's closed to a student at this time has an empty cell instead of a 0.
     """
     chapters = assigned_keys(read_state())
     member_ids = [member.id for member in by_name(read_state())]
@@ -237,7 +239,7 @@ def results_csv(
         yield safe_cell(member.student_id)
         yield sum(points(item_results) for item_results in own_results.values())
         for chapter, item_results in own_results.items():
-            yield points(item_results)
+            yield points(item_results) or (0 if state.is_open(chapter, member_id, now_ms) else "")
             for key in chapters[chapter]:
                 yield in_words(item_results[key]) if key in item_results else ""
         yield len(member.attended)

@@ -297,6 +297,7 @@ def all_results(class_id: str) -> JsonResponse[answers.ClassResults]:
     state = read_state()
     from_platform = set(state.people.users.values())
     keys = results.assigned_keys(state)
+    now_ms = site()[Classes].wall_ms()
 
     def student_row(member_id: str) -> answers.StudentResults:
         site()[Rooms].yield_control()
@@ -313,6 +314,7 @@ def all_results(class_id: str) -> JsonResponse[answers.ClassResults]:
             was_link_replaced=member.was_link_replaced,
             attended=member.attended,
             results=results.by_chapter(current, member, keys),
+            closed=[chapter for chapter in keys if not current.is_open(chapter, member_id, now_ms)],
         )
 
     def removed_row(member_id: str) -> answers.RemovedStudent:
@@ -353,7 +355,13 @@ def results_table(class_id: str) -> Response:
     titles = {name: chapter_title(name, chapter) for name, chapter in read_state().coursework.chapters.items()}
     decimal = arguments(CsvArguments).decimal
     table = results.results_csv(
-        read_state, titles, item_title, decimal, current_language(), site()[Rooms].yield_control
+        read_state,
+        titles,
+        item_title,
+        decimal,
+        current_language(),
+        site()[Classes].wall_ms(),
+        site()[Rooms].yield_control,
     )
     return responses.download(responses.large(map(str.encode, table), "text/csv"), f"class-{class_id}-results.csv")
 

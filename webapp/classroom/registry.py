@@ -72,7 +72,11 @@ IN_USE_S = 5
 # How long an export or an erasure waits for the one before it.
 SCAN_WAIT_S = 20
 
-_OF_LAUNCHES = events.CourseDescribed | events.ColumnFound | events.ActivityDescribed | events.AccessChanged
+# Without these, students couldn't come from a platform, or would get chapters and grades that it keeps from them.
+_FROM_PLATFORMS = (
+    events.CourseDescribed | events.ColumnFound | events.ActivityFound | events.ActivityDescribed | events.AccessChanged
+    | events.NewTermSuspected
+)  # fmt: skip
 _CHANGES_ACCESS = events.MemberRemoved | events.MemberRestored | events.LinkReplaced | events.MemberLinkReplaced
 
 _log = logging.getLogger(__name__)
@@ -638,8 +642,8 @@ def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -
     if is_student and classroom.event_counts[actor] + len(new_events) > EVENTS_OF_MEMBER_MAX:
         raise Refused("member_full", max=EVENTS_OF_MEMBER_MAX)
 
-    # A launch is how a student comes from a platform, and removing students makes room.
-    if isinstance(first, _OF_LAUNCHES | events.MemberRemoved):
+    # Removing students makes room.
+    if isinstance(first, _FROM_PLATFORMS | events.MemberRemoved):
         return
     if isinstance(first, events.StaffSeen) or (isinstance(first, events.MemberEdited) and first.by == "platform"):
         return

@@ -53,7 +53,7 @@ from webapp.store.sql_store import SqlClassStore, SqlLogStore
 from webapp.store.tables import secrets
 
 if TYPE_CHECKING:
-    from webapp.lti.platforms import Platforms
+    from webapp.lti.platforms import Platform, Platforms
 
 # A platform's newest courses may have been deleted there.
 COURSES_TRIED_MAX = 3
@@ -340,13 +340,11 @@ def check_lti(settings: ServerSettings, *, has_database: bool) -> Iterator[Findi
 
 
 def _connections(database: Database, store: PlatformStore) -> Iterator[PlatformConnection]:
-    """Yield what each connected class knows about its course, the newest class first."""
+    """Yield what each class knows about its course, the newest class first."""
     classes = SqlClassStore(SqlLogStore(database))
     for class_id in store.indexed_classes():
         with suppress(Refused):
-            connection = fold(read_event(entry.event) for entry in read_log(classes, class_id)).platform
-            if connection.course:
-                yield connection
+            yield fold(read_event(entry.event) for entry in read_log(classes, class_id)).platform
 
 
 def check_platforms(
@@ -388,18 +386,18 @@ def check_platforms(
             )
         else:
             yield ok(f"{name} sends its keys, and an access token for grades.")
-            own = (
-                connection
-                for connection in connections()
-                if connection.course
-                and (connection.course.issuer, connection.course.client_id) == (platform.issuer, platform.client_id)
-            )
+            own = (connection for connection in connections() if _is_on(connection, platform))
             yield _check_course(name, platforms, islice(own, COURSES_TRIED_MAX))
+
+
+def _is_on(connection: PlatformConnection, platform: Platform) -> bool:
+    course = connection.course
+    return course is not None and (course.issuer, course.client_id) == (platform.issuer, platform.client_id)
 
 
 def _check_course(name: str, platforms: Platforms, connections: Iterable[PlatformConnection]) -> Finding:
     """Read the columns of the first course that still exists."""
-    from webapp.lti.services import CourseServices, Unavailable
+    from webapp.lti.services import UNAUTHORIZED_STATUSES, CourseServices, Unavailable
 
     finding = note(f"{name} has no connected course yet, so its gradebook wasn't checked.")
     for connection in connections:
@@ -411,7 +409,7 @@ def _check_course(name: str, platforms: Platforms, connections: Iterable[Platfor
                 return ok(f"This site can read {course}.")
         except Unavailable as outage:
             return problem(f"Can't read {course} ({outage}). Check that the platform works.")
-        if services.refusal_status in (401, 403):
+        if services.refusal_status in UNAUTHORIZED_STATUSES:
             return problem(
                 f"Can't read {course} (status {services.refusal_status}), so it probably gets no grades. Its web server"
                 " may drop the Authorization header. Ask its administrator to pass that on to Moodle."

@@ -91,7 +91,7 @@ def _changes_of_access(
         if is_newer or state.people.members[member_id].removed:
             continue
         is_open = _is_admitted(reading, link, user)
-        if link in platform.access:
+        if platform.is_restricted(link):
             has_changed = is_open != platform.may_open(user, link)
         else:
             # For points that they've already earned, it matters whether the restriction takes the chapter away.
@@ -118,8 +118,9 @@ def assign_saved(state: ClassState, now_ms: int) -> list[Event]:
     """Return the events that assign the picked chapters whose activities the course now has."""
     assigned: list[Event] = []
     for chapter, picked in state.platform.picked.items():
+        is_saved = any(link not in picked.earlier_activities for link in state.platform.activities_of(chapter))
         # The form may have been canceled long ago. That must not give zeros now.
-        if state.platform.activities_of(chapter) and now_ms < picked.due_ms:
+        if is_saved and now_ms < picked.due_ms:
             with suppress(Refused):  # The teacher may have deleted or emptied the chapter.
                 assigned += handlers.assign(state, Assign(chapter, picked.due_ms, opens_ms=picked.opens_ms))
     return assigned

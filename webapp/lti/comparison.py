@@ -59,6 +59,7 @@ class Reading(Struct, frozen=True):
         results: By column, and then by user. Unreadable columns and empty cells are left out.
         learners: Their names by user, if the platform lists them.
         excluded: By an activity's ID, the learners who can't open it. It's left out if the platform doesn't say.
+        has_list_failed: Whether the member list has had an internal error, so that ``excluded`` is incomplete.
         deleted: The IDs of the activities that no longer exist.
         refusal_status: The HTTP status with which the platform has rejected our access token for its columns.
         seq: The class's latest event when the reading began. The platform may not have known of later ones.
@@ -69,6 +70,7 @@ class Reading(Struct, frozen=True):
     results: dict[str, dict[str, Result]] = {}
     learners: dict[str, str] | None = None
     excluded: dict[str, frozenset[str]] = {}
+    has_list_failed: bool = False
     deleted: frozenset[str] = frozenset()
     refusal_status: int | None = None
     seq: float = math.inf
@@ -172,9 +174,12 @@ def _says_the_same(sent: Score, score: Score) -> bool:
     return sent == score
 
 
-def score_of(state: ClassState, member: Member, chapter: str, items: Mapping[str, Item], now_ms: int) -> Score:
-    """Return a student's score in an assignment. Like their own page, it doesn't show hidden results."""
-    item_results = results.results(state, member, chapter, items, now_ms)
+def score_of(
+    state: ClassState, member: Member, chapter: str, items: Mapping[str, Item], now_ms: int, until_ms: float = math.inf
+) -> Score:
+    """Return a student's score for their work up to ``until_ms``. Like their page, it doesn't show hidden results."""
+    all_results = results.results(state, member, chapter, items, now_ms)
+    item_results = {key: result for key, result in all_results.items() if result.at_ms <= until_ms}
     if not item_results:
         # Platforms leave empty grades out of their totals, so missing work needs a 0.
         is_open = state.coursework.assignments[chapter].is_on_time(now_ms)
@@ -251,47 +256,48 @@ def cells(
             member = state.people.members[member_id]
             if member.removed or chapter not in state.coursework.assignments:
                 continue
-            score = score_of(state, member, chapter, items, now_ms)
-            graded = _graded_columns(state, user, chapter, columns[chapter], score, now_ms)
+            scores = _scores(state, user, chapter, items, columns[chapter], now_ms)
             for column in columns[chapter]:
                 last = state.grades.deliveries.get((user, column.id))
-                wanted = score if column in graded else NO_SCORE
-                yield GradeCell(member_id, user, chapter, column.id, wanted, last).as_in(reading)
+                score = scores.get(column.id, NO_SCORE)
+                if score.points == 0 and last is None and reading.has_list_failed:
+                    score = NO_SCORE  # They may not be able to open it.
+                yield GradeCell(member_id, user, chapter, column.id, score, last).as_in(reading)
 
 
-def _graded_columns(
-    state: ClassState, user: str, chapter: str, columns: Sequence[Column], score: Score, now_ms: int
-) -> list[Column]:
-    """Return those of a chapter's columns in which a user gets their score.
+def _scores(
+    state: ClassState, user: str, chapter: str, items: Mapping[str, Item], columns: Sequence[Column], now_ms: int
+) -> dict[str, Score]:
+    """Return a user's score by the URL of each of a chapter's columns in which they get one.
 
     These are the ones whose activities they can open. Without any, they get no 0, but earned points stay.
     """
-    has_opened = now_ms >= state.coursework.assignments[chapter].opens_ms
-    admitting = [column for column in columns if state.platform.may_open(user, activity_of(state, column))]
-    if has_opened and admitting:
-        return admitting
-    if score == NO_SCORE or score.points == 0:
-        return []
-
-    deliveries = state.grades.deliveries
-    with_points = [column for column in columns if (last := deliveries.get((user, column.id))) and last.score.points]
-    if with_points or not has_opened:
-        return with_points
-    # Their points may not have been sent before it closed.
-    return _closed_last(state, user, chapter, columns)
-
-
-def _closed_last(state: ClassState, user: str, chapter: str, columns: Sequence[Column]) -> list[Column]:
-    """Return the column that closed last for a user, if they had handed in anything by then."""
-
-    def closed_ms(column: Column) -> float:
-        access = state.platform.access[activity_of(state, column) or ""].get(user)
-        return access.at_ms if access else -math.inf
-
-    column = max(columns, key=closed_ms)
+    platform = state.platform
     member = state.people.members[state.people.users[user]]
-    hand_ins = (hand_in for key in state.coursework.assigned(chapter) for hand_in in member.attempts(chapter, key))
-    return [column] if any(hand_in.at_ms <= closed_ms(column) for hand_in in hand_ins) else []
+    has_opened = now_ms >= state.coursework.assignments[chapter].opens_ms
+    admitting = [column.id for column in columns if platform.may_open(user, activity_of(state, column))]
+    if has_opened and admitting:
+        return dict.fromkeys(admitting, score_of(state, member, chapter, items, now_ms))
+
+    deliveries = {column.id: state.grades.deliveries.get((user, column.id)) for column in columns}
+    with_points = {url: last for url, last in deliveries.items() if last and last.score.points}
+    ends_ms = [last.score.submitted_ms or last.at_ms for last in with_points.values()]
+    if has_opened:
+        # Their points may not have been sent before it closed.
+        own_users = [own for own, member_id in state.people.users.items() if member_id == member.id]
+        ends_ms += [platform.closed_ms[own, chapter] for own in own_users if (own, chapter) in platform.closed_ms]
+    score = score_of(state, member, chapter, items, now_ms, until_ms=max(ends_ms, default=-math.inf))
+    if score == NO_SCORE or score.points == 0:
+        return {}
+    return dict.fromkeys(with_points or [_closed_last(state, user, columns).id], score)
+
+
+def _closed_last(state: ClassState, user: str, columns: Sequence[Column]) -> Column:
+    def closing_seq(column: Column) -> int:
+        access = state.platform.access.get(activity_of(state, column) or "", {}).get(user)
+        return access.seq if access else 0
+
+    return max(columns, key=closing_seq)
 
 
 def lost_grades(state: ClassState, reading: Reading) -> tuple[set[CellKey], set[CellKey]]:

@@ -434,7 +434,7 @@ class _Round:
         try:
             status = self._services.send(cell.column, cell.user, cell.score, self._classes.wall_ms())
         except Unavailable:
-            self._record_outcome(cell, NO_ANSWER)
+            self._record_outcome(cell, NO_ANSWER, is_recalculated=cell.was_recalculated)
             raise
         # Another 200 for an overridden grade says nothing new.
         if status is None and not cell.was_overridden:

@@ -1,6 +1,7 @@
 """Read a class's course on its platform, and record what that says. Everyone who needs a reading shares one."""
 
 import threading
+import time
 from collections.abc import Callable, Iterable
 from concurrent.futures import Future, wait
 from contextlib import suppress
@@ -29,7 +30,7 @@ class Snapshot(Struct, frozen=True):
     """A reading, and when it was last made in full.
 
     Attributes:
-        course_seq: That of the class at the time.
+        course_seq: The class's ``course_seq`` when the reading began.
         covered: The URLs of the columns and the IDs of the activities that it has looked for or found.
     """
 
@@ -59,6 +60,8 @@ class Readings:
         self._platforms = platforms
         self._snapshots = WeakKeyDictionary[ClassState, Snapshot]()
         self._in_progress: dict[str, Future[Snapshot]] = {}
+        # By its issuer: until when a platform has asked us to wait.
+        self._retry_after_ms: dict[str, float] = {}
 
     def latest(self, state: ClassState) -> Snapshot | None:
         """Return a class's latest reading, unless the class has learned of something that it lacks."""
@@ -68,25 +71,39 @@ class Readings:
         known = [*state.platform.columns, *_existing_activities(state)]
         return snapshot if snapshot.covered.issuperset(known) else None
 
-    def is_in_progress(self, class_id: str) -> bool:
-        return class_id in self._in_progress
+    def new(self, class_id: str, wait_s: float | None = None) -> Snapshot:
+        """Return a reading that begins after this call. Raises Unavailable, like ``recent``."""
+        return self.recent(class_id, lambda _: False, wait_s)
 
-    def shared(self, class_id: str, wait_s: float | None = None) -> Snapshot:
-        """Return the reading that's in progress, or else a new one. Raises Unavailable, also after ``wait_s``."""
+    def recent(self, class_id: str, is_enough: Callable[[Snapshot], bool], wait_s: float | None = None) -> Snapshot:
+        """Return the latest reading or the one in progress if it's enough, or else one that begins after this call.
+
+        Raises:
+            Unavailable: The platform has failed, or ``wait_s`` has passed.
+        """
+        until_s = None if wait_s is None else time.monotonic() + wait_s
+
+        def finished(future: Future[Snapshot]) -> Snapshot:
+            if not wait([future], None if until_s is None else until_s - time.monotonic()).done:
+                raise Unavailable("the reading takes too long")
+            return future.result()
+
+        def enough() -> Snapshot | None:
+            snapshot = self.latest(self._classes.preload(class_id).state)
+            return snapshot if snapshot and is_enough(snapshot) else None
+
+        earlier = self._in_progress.get(class_id)
+        if earlier and not enough():
+            finished(earlier)
+        return enough() or finished(self._start(class_id))
+
+    def _start(self, class_id: str) -> Future[Snapshot]:
+        """Return the reading that's in progress, or else start one."""
         future: Future[Snapshot] = Future()
         in_progress = self._in_progress.setdefault(class_id, future)
         if in_progress is future:
             threading.Thread(target=self._run, args=(class_id, future), name="reading", daemon=True).start()
-        if not wait([in_progress], wait_s).done:
-            raise Unavailable("the reading takes too long")
-        return in_progress.result()
-
-    def new(self, class_id: str, wait_s: float | None = None) -> Snapshot:
-        """Return a reading that begins after this call. Raises Unavailable, like ``shared``."""
-        earlier = self._in_progress.get(class_id)
-        if earlier and not wait([earlier], wait_s).done:
-            raise Unavailable("the reading takes too long")
-        return self.shared(class_id, wait_s)
+        return in_progress
 
     def keep(self, class_id: str, snapshot: Snapshot) -> None:
         """Make a reading the latest one, unless another has begun since."""
@@ -113,15 +130,22 @@ class Readings:
         seq, course_seq, choices = state.seq, state.grades.course_seq, platform.choices
         opened, links = list(platform.columns), _existing_activities(state)
 
+        issuer = platform.course.issuer
+        if self._classes.wall_ms() < self._retry_after_ms.get(issuer, 0):
+            raise Unavailable("the platform has asked us to wait")
         services = CourseServices(self._platforms, platform.course, platform.services)
-        reading = structs.replace(services.read(opened, links), seq=seq)
+        try:
+            reading = structs.replace(services.read(opened, links), seq=seq)
+        except Unavailable as outage:
+            self._retry_after_ms[issuer] = self._classes.wall_ms() + outage.wait_ms
+            raise
         now_ms = self._classes.wall_ms()
 
         record = partial(record_in_term, self._classes, class_id, choices)
         # Before any score, which would cover up a reset.
         record(lambda state: terms.suspect(state, reading, now_ms))
-        record(lambda state: comparison.new_resource_ids(state, reading))
         decisions: list[Callable[[ClassState], Iterable[Event]]] = [
+            lambda state: comparison.new_resource_ids(state, reading),
             lambda state: activities.from_reading(class_id, state, reading, now_ms),
             lambda state: activities.assign_saved(state, now_ms),
             lambda state: terms.newly_listed(state, reading),

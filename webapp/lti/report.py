@@ -157,8 +157,11 @@ def _warnings(state: ClassState, reading: Reading, columns: _ByChapter) -> Itera
             # Adding an activity would be bad advice if it's already there.
             is_certain = reading.is_listed and None not in columns
             yield _note("no_column" if is_certain else "no_known_column", chapter)
-        if _count_twice(state, own):
+        if _may_count_twice(state, reading, own):
             yield _note("two_columns", chapter, own)
+        unanswered = (link for link in state.platform.activities_of(chapter) if link not in reading.excluded)
+        if (own and reading.has_list_failed) or any(map(state.platform.is_restricted, unanswered)):
+            yield _note("no_member_list", chapter, own)
         if mixed := [column for column in own if _graded_users(state, reading, column) - state.people.users.keys()]:
             yield _note("other_grades", chapter, mixed)
 
@@ -169,11 +172,17 @@ def _warnings(state: ClassState, reading: Reading, columns: _ByChapter) -> Itera
             yield _note("withdrawn", chapter, own)
 
 
-def _count_twice(state: ClassState, columns: Sequence[Column]) -> bool:
+def _may_count_twice(state: ClassState, reading: Reading, columns: Sequence[Column]) -> bool:
     """Return True if a student can get points in several of these columns. Each group may have its own."""
-    links = [comparison.activity_of(state, column) for column in columns]
-    # The empty ID stands for a student who hasn't come yet.
-    return any(sum(state.platform.may_open(user, link) for link in links) > 1 for user in ("", *state.people.users))
+    links = {column.id: comparison.activity_of(state, column) for column in columns}
+
+    def counts(user: str, url: str) -> bool:
+        result = reading.results.get(url, {}).get(user)
+        return state.platform.may_open(user, links[url]) or bool(result and result.score)
+
+    open_to_all = sum(not state.platform.is_restricted(link) for link in links.values())
+    of_each_user = (sum(counts(user, url) for url in links) for user in state.people.users)
+    return max(of_each_user, default=open_to_all) > 1
 
 
 def _notes(
@@ -185,7 +194,8 @@ def _notes(
             yield _note("hidden", chapter, own)
         if own and now_ms < state.coursework.assignments[chapter].opens_ms:
             yield _note("not_open", chapter, own)
-        if restricted := [column for column in own if comparison.activity_of(state, column) in state.platform.access]:
+        restricted = [column for column in own if state.platform.is_restricted(comparison.activity_of(state, column))]
+        if restricted:
             yield _note("restricted", chapter, restricted)
         rescaled = (column for column in own if column.score_maximum not in (None, results.points_max(items)))
         if scaled := [column for column in rescaled if column.id not in causes]:

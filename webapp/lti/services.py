@@ -28,7 +28,7 @@ _MEMBERS_TYPE = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json"
 _COLUMN_TYPE = "application/vnd.ims.lis.v2.lineitem+json"
 
 _RETRY_AFTER_MAX_S = 3_600
-_UNAUTHORIZED_STATUSES = (401, 403)
+UNAUTHORIZED_STATUSES = (401, 403)
 
 
 class Unavailable(Exception):
@@ -79,8 +79,9 @@ class CourseServices:
         self._may_renew_token = True
         # As the platform has sent them for the latest call of ``learners``.
         self.members: list[dict[str, Any]] = []
-        # The HTTP status of the latest reading that the platform has refused.
+        # The HTTP status of the latest request for columns or results that the platform has refused.
         self.refusal_status: int | None = None
+        self._has_list_failed = False
 
     @property
     def _is_write_only(self) -> bool:
@@ -95,7 +96,7 @@ class CourseServices:
     def read(self, opened: Iterable[str] = (), activities: Iterable[str] = ()) -> Reading:
         """Read everything, including the columns that launches have named, and who can open these activities."""
         listed = self.columns()
-        refusal_status = self.refusal_status if self.refusal_status in _UNAUTHORIZED_STATUSES else None
+        refusal_status = self.refusal_status if self.refusal_status in UNAUTHORIZED_STATUSES else None
         columns = {column.id: column for column in listed or ()}
         list_prefix = (self._offered.line_items or "").partition("?")[0] + "/"
         for url in opened:
@@ -107,7 +108,7 @@ class CourseServices:
         results = self.results_of(columns)
         learners = self.learners()
         reading = Reading(list(columns.values()), listed is not None, results, learners, refusal_status=refusal_status)
-        return self._with_restrictions(reading, activities)
+        return structs.replace(self._with_restrictions(reading, activities), has_list_failed=self._has_list_failed)
 
     def _with_restrictions(self, reading: Reading, activities: Iterable[str]) -> Reading:
         """Add what the member list says about these activities, and about those of the columns."""
@@ -164,14 +165,14 @@ class CourseServices:
     def learners(self) -> dict[str, str] | None:
         """Return their names by user."""
         if self._offered.members:
-            # Grades don't depend on this list, so even a 500 doesn't stop them.
+            # Only zeros depend on this list, so even a 500 doesn't stop other grades.
             with suppress(LtiException, ValidationError):
                 self.members = self._members()
                 return _learners(self.members)
         return None
 
     def _members(self, link: str | None = None) -> list[dict[str, Any]]:
-        """Return the course's members, or the ones that can open an activity. Raises LtiException or ValidationError."""
+        """Return the members of the course, or of an activity. Raises LtiException or ValidationError."""
         url = self._offered.members or ""
         if link:
             url += f"{'&' if '?' in url else '?'}{urlencode({'rlid': link})}"
@@ -181,7 +182,11 @@ class CourseServices:
             pages = self._connector.get_paginated_data([MEMBERS_SCOPE], url, accept=_MEMBERS_TYPE)
             return [member for page in pages for member in convert(page["body"], _Members).members]
 
-        return self._request(fetch)
+        try:
+            return self._request(fetch)
+        except LtiServiceException as error:
+            self._has_list_failed |= error.response.status_code == 500
+            raise
 
     def send(self, column: str, user: str, score: Score, now_ms: int) -> int | None:
         """Send a score. If it's refused, return the HTTP status."""

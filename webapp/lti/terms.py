@@ -8,6 +8,7 @@ from collections.abc import Collection, Mapping
 from datetime import UTC, datetime
 
 from webapp.classroom.model.events import Event, MemberListed, NewTermSuspected
+from webapp.classroom.model.grades import CellKey
 from webapp.classroom.model.state import ClassState
 from webapp.lti import activities, comparison
 from webapp.lti.comparison import Reading
@@ -75,10 +76,12 @@ def suspect(state: ClassState, reading: Reading, now_ms: int, for_newcomer: bool
     people = state.people
     students = _student_users(state)
     lost, kept = comparison.lost_grades(state, reading)
-    # Usually, a deleted column means nothing. But without a member list, it's the only trace of an emptied course.
-    is_only_trace = for_newcomer and reading.learners is None and reading.results and overdue(state, now_ms)
-    if is_only_trace or _may_have_replaced_columns(state, reading):
-        lost |= comparison.deleted_grades(state, reading)
+    deleted = comparison.deleted_grades(state, reading)
+    if deleted and not kept and _may_have_replaced_columns(state, reading, deleted, now_ms):
+        return [NewTermSuspected("columns_replaced")]
+    if for_newcomer and not state.platform.services.members and reading.results and overdue(state, now_ms):
+        # Usually, a deleted column means nothing. But without a member list, it's the only trace of an emptied course.
+        lost |= deleted
     graded = students & {user for user, _ in lost | kept}
     # A grade doesn't show that its student was in the course. Moodle also accepts those of suspended students.
     seen_seqs = state.platform.seen_students
@@ -107,12 +110,21 @@ def _columns_by_activity(state: ClassState, reading: Reading) -> dict[str, list[
     return by_activity
 
 
-def _may_have_replaced_columns(state: ClassState, reading: Reading) -> bool:
-    """Version 3.1 didn't log the activity of a column. Any blank one may replace those that it has written to."""
+def _may_have_replaced_columns(state: ClassState, reading: Reading, deleted: set[CellKey], now_ms: int) -> bool:
+    """Return True if a column without our grades may take the place of those with the ``deleted`` ones."""
+    platform = state.platform
     written = {column for _, column in state.grades.deliveries}
-    of_known_activities = {activity.column for activity in state.platform.activities.values()}
-    has_blank = any(not column.resource_id and column.id not in written for column in reading.columns)
-    return reading.is_listed and has_blank and written.isdisjoint(of_known_activities)
+    unwritten = [column for column in reading.columns if column.id not in written]
+
+    # Version 3.1 didn't log the activity of a column.
+    is_from_3_1 = written.isdisjoint(activity.column for activity in platform.activities.values())
+    if is_from_3_1 and reading.is_listed and any(not column.resource_id for column in unwritten):
+        return True
+
+    sent_seq = max(state.grades.deliveries[key].seq for key in deleted)
+    seqs = (platform.activity_seqs.get(str(column.resource_link_id), math.inf) for column in unwritten)
+    # During a term, a teacher may well delete an activity, and add it again.
+    return is_over(state, now_ms) and any(seq > sent_seq for seq in seqs)
 
 
 def newly_listed(state: ClassState, reading: Reading) -> list[Event]:

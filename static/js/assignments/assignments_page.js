@@ -68,9 +68,7 @@ function draw(sheet) {
   );
   sorted.sort((a, b) => Number(b.chapter === activity) - Number(a.chapter === activity));
   const missing = whyActivityIsMissing(sheet);
-  const openings_ms = sheet.closed.flatMap(({ opens_ms }) => opens_ms ?? []);
-  const next = openings_ms.length ? t("assignment.next_opens", { at: moment(Math.min(...openings_ms)) }) : "";
-  const hint = missing ? "" : next || (sorted.length ? "" : t("assignment.none"));
+  const hint = missing ? "" : whatComesNext(sheet);
   const live = urlOf(`class/${id}/live`);
   setText(byId("class-title"), sheet.title);
   show(
@@ -81,6 +79,13 @@ function draw(sheet) {
       ${lectureList(sheet)}${about(sheet)}`,
     byId("assignments"),
   );
+}
+
+/** Return the line below the list, or "". @param {AssignmentSheet} sheet */
+function whatComesNext({ assignments, closed }) {
+  const openings_ms = closed.flatMap(({ opens_ms }) => opens_ms ?? []);
+  if (openings_ms.length) return t("assignment.next_opens", { at: moment(Math.min(...openings_ms)) });
+  return assignments.length ? "" : t("assignment.none");
 }
 
 /** Say why the chapter of the platform's activity isn't in the list, or return "". @param {AssignmentSheet} sheet */

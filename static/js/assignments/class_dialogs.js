@@ -262,6 +262,7 @@ export class ClassDialogs {
       if (typed === localDeadline || chosen_ms > this.page.summary.now_ms) void assign();
       else this.dialog.confirm(t("assignment.past"), t("assignment.past_about", { at: moment(chosen_ms) }), assign);
     };
+    const openNow = () => this.send({ type: "assign", chapter: id, due_ms, opens_ms: 0 });
     const assignedKeys = new Set(assigned.map(({ key }) => key));
     const extra = (/** @type {(typeof extras)[number]} */ item) => html`<label class="check">
       <input type="checkbox" name="extra" value=${item.key} ?checked=${assignedKeys.has(item.key)}>${t(`item.${item.kind}`)}: ${item.title}</label>`;
@@ -278,6 +279,7 @@ export class ClassDialogs {
         ${extras.length ? html`<fieldset><legend>${t(number ? "assignment.extras" : "assignment.own_extras")}</legend>${extras.map(extra)}</fieldset>` : nothing}
         ${boot.has_lti ? copyField("lti-parameter", t("lti.parameter"), `chapter=${requests.id}.${id}`, t("lti.parameter_about")) : nothing}
         <p class="row"><button class="button primary">${t("class.save")}</button>
+          ${opens_ms > this.page.summary.now_ms ? button(t("assignment.open_now"), openNow) : nothing}
           ${button(t("assignment.withdraw"), () => this.send({ type: "assign", chapter: id, due_ms: null }))}
           <span class="soft">${t("assignment.withdraw_about")}</span></p>
       </form>`,

@@ -267,8 +267,9 @@ class ClassPage {
   /** @param {ChapterSummary} chapter */
   finished({ id, assigned, due_ms }) {
     const tasks = assigned.filter(hasMark);
-    const done = this.students.filter(({ results }) => tasks.every(({ key }) => results[id]?.[key])).length;
-    return due_ms === null || !this.students.length ? "" : t("results.finished", { done, all: this.students.length });
+    const students = this.students.filter((student) => hasChapter(student, id));
+    const done = students.filter(({ results }) => tasks.every(({ key }) => results[id]?.[key])).length;
+    return due_ms === null || !students.length ? "" : t("results.finished", { done, all: students.length });
   }
 
   /** Return the question that most students got wrong, or null. @param {ChapterSummary} chapter */
@@ -325,9 +326,13 @@ const hasMark = ({ is_graded, kind }) => is_graded || kind === "exercise";
 /** @param {ItemResult[]} results */
 const pointsOf = (results) => results.reduce((sum, { points }) => sum + points, 0);
 
+/** Return true if a chapter is open to a student, or has their work. @param {StudentResults} student @param {string} id */
+const hasChapter = ({ closed, results }, id) => !closed.includes(id) || Object.keys(results[id] ?? {}).length > 0;
+
 /** @param {StudentResults} student @param {ChapterSummary} chapter */
-function marks({ results }, { id, assigned, due_ms }) {
-  const chapterResults = results[id] ?? {};
+function marks(student, { id, assigned, due_ms }) {
+  if (!hasChapter(student, id)) return html`<small>${t("results.not_open")}</small>`;
+  const chapterResults = student.results[id] ?? {};
   const mark = (/** @type {ItemSummary} */ { key, kind, title }) => {
     const result = chapterResults[key];
     const isUncounted = result?.is_late && !result.is_counted && result.word !== "wrong";

@@ -52,7 +52,7 @@ function onInput(field, update) {
 
 /**
  * Suggest a week for each picked chapter, because missing work gets 0 at its deadline. A date that the teacher has set
- * stays, and the chapters after it follow.
+ * stays, and the chapters after it follow. With an opening date, that week starts then.
  * @param {HTMLFormElement} form
  */
 function spaceDeadlines(form) {
@@ -66,8 +66,12 @@ function spaceDeadlines(form) {
     edited.add(target);
     let next = first;
     for (const field of fields) {
-      if (!field.closest(".chapter")?.querySelector(":checked")) continue;
-      if (!edited.has(field)) field.value = next;
+      const pick = field.closest(".chapter")?.querySelector("[name=chapter]");
+      const opening = field.closest(".dates")?.querySelector("input");
+      if (!opening || (pick && !pick.matches(":checked"))) continue;
+      const opens = new Date(opening.value);
+      const weekAfterOpening = opens.getTime() > now_ms ? suggested(opens.setDate(opens.getDate() + 7), Number.NaN) : 0;
+      if (!edited.has(field)) field.value = weekAfterOpening ? deadlineText(weekAfterOpening) : next;
       const due = new Date(field.value);
       // While the teacher types, it may not be a date yet.
       if (due.getTime() > now_ms) next = deadlineText(due.setDate(due.getDate() + 7));

@@ -14,7 +14,7 @@ from webapp.i18n.catalog import ENGLISH
 def table(book: Gradebook, decimal: results.DecimalMark = "point") -> list[str]:
     titles = {"c1": "Week 1", "c2": "=Week 2"}
     return "".join(
-        results.results_csv(lambda: book.state, titles, lambda item: item.title, decimal, ENGLISH)
+        results.results_csv(lambda: book.state, titles, lambda item: item.title, decimal, ENGLISH, 0)
     ).splitlines()
 
 
@@ -102,6 +102,8 @@ def test_other_tasks_can_run_after_each_question_chapter_and_student() -> None:
     book = Gradebook(EXERCISE)
     book.record(events.QuestionAsked(("A", "B")))
     pauses: list[str] = []
-    "".join(results.results_csv(lambda: book.state, {"c1": ""}, str, "point", ENGLISH, lambda: pauses.append("table")))
+    "".join(
+        results.results_csv(lambda: book.state, {"c1": ""}, str, "point", ENGLISH, 0, lambda: pauses.append("table"))
+    )
     b"".join(results.code_archive(lambda: book.state, book.with_code, lambda: pauses.append("archive")))
     assert (pauses.count("table"), pauses.count("archive")) == (1 + 1 + 3, 3)

@@ -195,7 +195,7 @@ def test_points_and_votes_outlast_an_operation_that_the_engine_no_longer_has(hal
     older = [structs.replace(entry, event=entry.event.replace('"type":"write"', '"type":"put"')) for entry in hall.log]
     hall.classes.store.rewrite_class(hall.id, older)
     hall.restart()
-    table = "".join(results.results_csv(lambda: hall.state, {chapter: ""}, lambda item: item.kind, "point", ENGLISH))
+    table = "".join(results.results_csv(lambda: hall.state, {chapter: ""}, lambda item: item.kind, "point", ENGLISH, 0))
     assert table.splitlines()[1] == "Ada,,1,1,Solved,0,1,1"
 
 
@@ -360,7 +360,7 @@ def test_the_table_counts_attendance_and_live_answers_but_gives_no_points_for_th
             hall.do(student, c.Vote(number, vote))
         hall.teach(c.AdvanceQuestion("answered" if number == 1 else "closed"))
     hall.teach(c.MergeMembers(spare.actor, ada.actor))
-    _, *rows = csv.reader(io.StringIO("".join(results.results_csv(lambda: hall.state, {}, str, "point", ENGLISH))))
+    _, *rows = csv.reader(io.StringIO("".join(results.results_csv(lambda: hall.state, {}, str, "point", ENGLISH, 0))))
     assert rows == [["Student 1", "", "0", "1", "2", "1"], ["Student 3", "", "0", "1", "2", "0"]]
 
 

@@ -14,7 +14,7 @@ from tests.support.campus import Campus, open_campus
 from tests.support.classroom import chapter_of as own_chapter
 from tests.support.gradebook_oracle import KnownClass
 from tests.support.lti_teacher import TeacherPage
-from tests.support.moodle.model import Activity, User
+from tests.support.moodle.model import GRADE_SYNC, Activity, User
 from tests.support.term import MY_QUESTION, OWN_ITEMS
 from webapp.classroom.model import events
 from webapp.classroom.model.state import ClassState
@@ -59,9 +59,9 @@ class Term:
         self.known.students[student] = answer.location.split("#student=")[1]
         return self.known.chapters_of(student)
 
-    def solve(self, student: User) -> Any:
+    def solve(self, student: User, slug: str = LESSON) -> Any:
         """Hand in a puzzle of the chapter Replication, as from the course."""
-        return self.known.ask("POST", f"solutions/lesson-{LESSON}", {"proof": log_proof(*puzzle(LESSON))}, student)
+        return self.known.ask("POST", f"solutions/lesson-{slug}", {"proof": log_proof(*puzzle(slug))}, student)
 
     def later(self, seconds: int = 1_000) -> Any:
         """Return the report once it's quiet."""
@@ -150,6 +150,71 @@ def test_only_work_from_before_an_activity_closed_gets_into_its_column(term: Ter
     assert moodle.grade(replication, moodle.fay) == 1
 
 
+def test_points_that_stay_do_not_grow_and_outlast_their_column(term: Term) -> None:
+    dev = term.moodle.dev
+    [first] = term.add("replication")
+    term.enter(dev, first)
+    term.solve(dev)
+    second = term.moodle.duplicate(first)
+    term.later()
+    first.until_s = second.until_s = 0
+    assert "two_columns" in reasons(term.later())
+    term.solve(dev, "read-by-majority")
+    third = term.moodle.duplicate(first)
+    term.later()
+    assert term.grades(dev, first, second, third) == [1, 1, None]
+    term.moodle.delete(first)
+    term.moodle.delete(second)
+    assert (term.later()["status"], term.grades(dev, third)) == ("arrived", [1])
+
+
+def test_a_restricted_activity_whose_chapter_is_unknown_holds_back_the_chapters_without_one(term: Term) -> None:
+    moodle = term.moodle
+    [replication] = term.add("replication")
+    term.known.assign("quorums", DAY_S)
+    term.known.assign("c1", DAY_S)
+    quiz = moodle.add_activity(moodle.course, term.tool, "Quiz", "c1")
+    quiz.from_s = moodle.now() + DAY_S
+    assert term.enter(moodle.fay, replication) == ["replication"]
+    term.campus.launch(moodle.claims(moodle.teacher, quiz))
+    assert term.known.chapters_of(moodle.fay) == ["replication", "quorums"]
+
+
+@pytest.mark.parametrize("failing", ["memberships", "rlid"])
+def test_while_the_member_list_fails_points_are_sent_but_no_zeros(term: Term, failing: str) -> None:
+    moodle = term.moodle
+    replication, quorums = term.add("replication", "quorums")
+    term.enter(moodle.fay, replication)
+    term.solve(moodle.fay)
+    moodle.intercept = lambda: abort(500) if failing in request.full_path else None
+    assert set(reasons(term.later(8 * DAY_S))) == {"no_member_list"}
+    assert term.grades(moodle.fay, replication, quorums) == [1, None]
+    moodle.delete(replication)
+    assert term.enter(moodle.eve, quorums) == ["replication", "quorums"]
+
+    moodle.intercept = lambda: None
+    term.known.assign("replication", DAY_S)
+    term.later()
+    assert term.grades(moodle.fay, quorums) == [0]
+
+
+def test_the_teacher_learns_that_restrictions_can_no_longer_be_read(term: Term) -> None:
+    [quorums] = term.add("quorums")
+    quorums.group = frozenset()
+    assert reasons(term.later()) == ["restricted"]
+    term.tool.scopes = GRADE_SYNC
+    assert reasons(term.later()) == ["no_member_list", "restricted"]
+
+
+def test_launches_wait_as_long_as_the_platform_asks(term: Term) -> None:
+    moodle = term.moodle
+    [quorums] = term.add("quorums")
+    moodle.intercept = lambda: ("", 429, {"Retry-After": "60"}) if "services" in request.path else None
+    for student in (moodle.dev, moodle.fay, moodle.eve):
+        term.enter(student, quorums)
+    assert [exchange.status for exchange in moodle.exchanges].count(429) == 1
+
+
 def test_in_an_outage_a_newcomer_only_gets_the_restricted_chapter_that_they_came_through(term: Term) -> None:
     moodle = term.moodle
     _, quorums, quiz = term.add("replication", "quorums", "c1")
@@ -193,6 +258,15 @@ def test_a_picked_chapter_only_counts_once_it_is_saved(term: Term) -> None:
     assert term.enter(term.moodle.dev, by_hand) == ["c1"]
 
 
+def test_picking_a_withdrawn_chapter_does_not_assign_it_through_its_old_activity(term: Term) -> None:
+    term.add("c1")
+    term.later()
+    term.known.ask("POST", "commands", {"command": {"type": "assign", "chapter": "c1", "due_ms": None}})
+    term.picker().pick("c1")
+    term.later()
+    assert not term.state.coursework.assignments
+
+
 def test_a_launch_assigns_its_picked_chapter_even_without_a_reading(term: Term) -> None:
     [quorums] = term.add("quorums")
     term.moodle.intercept = lambda: abort(503) if "services" in request.path else None
@@ -227,13 +301,27 @@ def test_new_columns_get_no_grades_until_the_teacher_has_chosen(term: Term, is_f
     assert term.grades(moodle.dev, replication, quorums) == [None, None]
 
 
-def test_an_activity_that_is_deleted_and_added_again_is_no_new_term(term: Term) -> None:
-    [quorums] = term.add("quorums")
+@pytest.mark.parametrize("is_over", [False, True])
+def test_deleting_all_activities_and_adding_them_again_is_only_a_doubt_after_the_term(
+    term: Term, is_over: bool
+) -> None:
+    [activity] = term.add("replication")
+    term.enter(term.moodle.dev, activity)
+    term.solve(term.moodle.dev)
+    term.later(8 * DAY_S if is_over else DAY_S)
+    term.moodle.delete(activity)
+    [again] = term.add("replication")
+    expected = ("new_term", [None]) if is_over else ("arrived", [1])
+    assert (term.later()["status"], term.grades(term.moodle.dev, again)) == expected
+
+
+def test_one_of_several_activities_that_is_added_again_is_no_doubt(term: Term) -> None:
+    replication, quorums = term.add("replication", "quorums")
     term.enter(term.moodle.dev, quorums)
     term.later(8 * DAY_S)
     term.moodle.delete(quorums)
     [again] = term.add("quorums")
-    assert (term.later()["status"], term.grades(term.moodle.dev, again)) == ("arrived", [0])
+    assert (term.later()["status"], term.grades(term.moodle.dev, replication, again)) == ("arrived", [0, 0])
 
 
 def test_an_outage_or_a_wait_is_never_called_a_new_term(term: Term, monkeypatch: pytest.MonkeyPatch) -> None:

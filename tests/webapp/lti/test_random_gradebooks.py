@@ -277,8 +277,7 @@ class RandomCourse(RuleBasedStateMachine):
     @rule(where=PLACES)
     def delete_activity(self, where: int) -> None:
         self.moodle.delete(pick(self.activities, where))
-        if self.is_manual:
-            self.doubtful.add(self.course)
+        self.doubtful.add(self.course)
 
     @precondition(lambda self: self.activities)
     @rule(who=PLACES, where=PLACES, points=st.sampled_from([0.5, 1, None]))

@@ -442,11 +442,12 @@ class AccessChanged(_Event, frozen=True):
 
 
 class ChapterPicked(_Event, frozen=True):
-    """A teacher has sent a chapter to the platform's form. It's assigned once the course has its activity."""
+    """A teacher has sent a chapter to the platform's form. It's assigned once the course has a new activity for it."""
 
     chapter: str
     due_ms: int
     opens_ms: int
+    earlier_activities: tuple[str, ...]
 
 
 class NewTermSuspected(_Event, frozen=True):

@@ -27,7 +27,7 @@ class ScoreDelivery(Struct, frozen=True, gc=False):
     """The latest attempt to write one cell of the gradebook.
 
     Attributes:
-        seq: That of its event.
+        seq: The number of the event that has recorded it.
         has_grade: Whether the cell had a grade from us afterward.
         refusals: How often in a row the platform has given this ``refusal`` for this score.
         is_outdated: Whether a teacher has connected the class again since. The course may have been reset.

@@ -32,7 +32,7 @@ _POLL_BYTES = 530
 _LECTURE_BYTES = 500
 _HAND_IN_BYTES = 300
 _DELIVERY_BYTES = 390
-_ACCESS_BYTES = 170
+_ACCESS_BYTES = 290
 # An entry of a dictionary or a set, or a number in a list.
 _ENTRY_BYTES = 40
 # A student's list of hand-ins for one item.

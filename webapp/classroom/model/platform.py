@@ -24,11 +24,10 @@ ALIASES_MAX = 100
 
 
 class ActivityAccess(Struct, frozen=True, gc=False):
-    """Whether a user can open a restricted activity, and the ``seq`` and the time of the event that says so."""
+    """Whether a user can open a restricted activity, and the ``seq`` of the event that says so."""
 
     is_open: bool
     seq: int
-    at_ms: int
 
 
 class PlatformConnection:
@@ -60,6 +59,8 @@ class PlatformConnection:
         self.activity_seqs: dict[str, int] = {}
         # By a restricted activity's ID, and then by user. It's closed to everyone else.
         self.access: dict[str, dict[str, ActivityAccess]] = {}
+        # By user and chapter: when a restriction last took one of its activities away, even if that's deleted now.
+        self.closed_ms: dict[tuple[str, str | None], int] = {}
         # The chapters that wait for their first activity.
         self.picked: dict[str, events.ChapterPicked] = {}
         # By its URL: the resource ID that such a column had after it was found.
@@ -88,18 +89,28 @@ class PlatformConnection:
             if activity.chapter == chapter_id and not activity.is_deleted
         ]
 
+    def is_restricted(self, link: str | None) -> bool:
+        return link in self.access
+
     def may_open(self, user: str, link: str | None) -> bool:
         """Return True unless the platform has closed an activity to a user."""
-        if link not in self.access:
-            return True
-        access = self.access[link].get(user)
-        return access is not None and access.is_open
+        access = self.access.get(link or "", {}).get(user)
+        return access.is_open if access else not self.is_restricted(link)
 
     def admits(self, chapter_id: str, users: Iterable[str]) -> bool:
-        """Return True if any of a student's users may open an activity of a chapter, or if it has none."""
-        links = self.activities_of(chapter_id) if self.course else []
-        is_restricted = bool(links) and all(link in self.access for link in links)
-        return not is_restricted or any(self.may_open(user, link) for user in users for link in links)
+        """Return True if a student with these users may open an activity of a chapter.
+
+        If we know of none, any activity with an unknown chapter could be the one, so all of those must be open.
+        """
+        links = self.activities_of(chapter_id)
+        candidates = links or self.activities_of(None)
+        if self.course is None or not any(map(self.is_restricted, candidates)):
+            return True
+        own_users = list(users)
+        are_open = [
+            not self.is_restricted(link) or any(self.may_open(user, link) for user in own_users) for link in candidates
+        ]
+        return any(are_open) if links else all(are_open)
 
     def reference_to(self, class_id: str, chapter_id: str) -> str:
         return f"{class_id}.{chapter_id}" if chapter_id in self._coursework.versions else chapter_id
@@ -126,6 +137,7 @@ class PlatformConnection:
                     self.opened_activities = {}
                     self.activities = {}
                     self.access = {}
+                    self.closed_ms = {}
                     self.picked = {}
                 # The teacher has answered for all new columns, even those that we haven't seen yet.
                 for link, activity in self.activities.items():
@@ -160,6 +172,8 @@ class PlatformConnection:
                 self.ceded_columns.add(line_item)
             case events.ActivityFound(resource_link, chapter_id):
                 self.opened_activities[resource_link] = chapter_id
+                # Version 3.1 logged nothing else about it.
+                self.activities.setdefault(resource_link, PlatformActivity(chapter_id))
             case events.ActivityDescribed(resource_link, activity):
                 self.activities[resource_link] = activity
                 self.activity_seqs[resource_link] = seq
@@ -168,7 +182,9 @@ class PlatformConnection:
                 else:
                     self.access.pop(resource_link, None)
             case events.AccessChanged(_, user, resource_link, is_open):
-                self.access[resource_link][user] = ActivityAccess(is_open, seq, wall_ms)
+                self.access[resource_link][user] = ActivityAccess(is_open, seq)
+                if not is_open:
+                    self.closed_ms[user, self.activities[resource_link].chapter] = wall_ms
             case events.ChapterPicked(chapter_id):
                 self.picked[chapter_id] = event
             case events.Assigned(chapter_id):

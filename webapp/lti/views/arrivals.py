@@ -3,7 +3,6 @@
 Call everything here without the lock.
 """
 
-import time
 from contextlib import suppress
 
 from engine.model.outcomes import Refused
@@ -70,24 +69,14 @@ def check_for_student(class_id: str, launch: Launch) -> Reading | None:
 
 
 def _recent_reading(class_id: str, user: str, wait_s: float) -> Reading:
-    """Return a reading that knows the class's activities and this user, or else a new one. Raises Unavailable."""
-    readings = site()[Readings]
-    until_s = time.monotonic() + wait_s
+    """Return a reading that's a few seconds old at most. Raises Unavailable."""
 
-    def usable() -> Snapshot | None:
-        state = connections.state_of(class_id)
-        snapshot = readings.latest(state)
-        is_fresh = snapshot is not None and snapshot.is_fresh(state, site()[Classes].wall_ms(), FRESH_MS)
-        return snapshot if snapshot and is_fresh and snapshot.reading.is_enrolled(user) is not False else None
+    def is_enough(snapshot: Snapshot) -> bool:
+        is_fresh = snapshot.is_fresh(connections.state_of(class_id), site()[Classes].wall_ms(), FRESH_MS)
+        # They may have been enrolled since.
+        return is_fresh and snapshot.reading.is_enrolled(user) is not False
 
-    if snapshot := usable():
-        return snapshot.reading
-    # A reading that's already in progress may be from before they were enrolled. The next one is as good as it gets.
-    was_in_progress = readings.is_in_progress(class_id)
-    snapshot = readings.shared(class_id, wait_s)
-    if was_in_progress and not usable():
-        snapshot = readings.shared(class_id, until_s - time.monotonic())
-    return snapshot.reading
+    return site()[Readings].recent(class_id, is_enough, wait_s).reading
 
 
 def _assign_saved(class_id: str) -> None:

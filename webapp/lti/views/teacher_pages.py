@@ -244,7 +244,7 @@ def _activity(visit: Visit, launch: Launch, class_id: str, state: ClassState) ->
     return {
         "chapter": _chapter_option(state, chapter_id),
         "has_column": launch.line_item is not None,
-        "is_restricted": launch.resource_link.id in state.platform.access,
+        "is_restricted": state.platform.is_restricted(launch.resource_link.id),
         "students": len(students),
         "finished": len({student.id for student in students}.intersection(*done.values())),
         "items": [(item_title(item), len(done[key]) if key in done else None) for key, item in items.items()],

@@ -3,10 +3,10 @@
 Each form names its ``step``, the ``class_id`` that it's about, and the version of the course that it has ``seen``.
 """
 
-import re
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 
+import msgspec
 from flask import g, make_response, redirect, request, url_for
 from msgspec import structs
 from werkzeug.wrappers import Response
@@ -131,10 +131,11 @@ def _assignment(chapter_id: str) -> commands.Assign:
     due_ms = request.form.get(due_field, 0, type=int)
     if not site()[Classes].wall_ms() < due_ms <= commands.TIME_MAX_MS:
         raise Refused("past_deadline", due_field)
-    opens_ms = request.form.get(opens_field) or "0"
-    if not re.fullmatch(r"\d{1,15}", opens_ms):
-        raise Refused("invalid", opens_field, reason="Expected a time in ms")
-    return commands.Assign(chapter_id, due_ms, opens_ms=int(opens_ms))
+    fields = {"chapter": chapter_id, "due_ms": due_ms, "opens_ms": request.form.get(opens_field) or 0}
+    try:
+        return msgspec.convert(fields, commands.Assign, strict=False)
+    except msgspec.ValidationError as error:
+        raise Refused("invalid", opens_field, reason=str(error)) from None
 
 
 # Choose a class
@@ -184,7 +185,7 @@ def _create(visit: Visit) -> Response:
             classes.record(class_id, "teacher", _next_assignments(source, state, assignments))
         for teacher in teachers:
             connections.link_teacher(created.token, teacher)
-        inherited = _inherited_columns(source, visit)
+        inherited = _known_from_last_term(source, visit)
         connections.connect(class_id, visit.connection, visit.class_id, visit.version, inherited)
     except Refused:
         with suppress(Refused):
@@ -213,7 +214,7 @@ def _next_assignments(source: ClassState, copy: ClassState, assignments: Iterabl
     return assigned
 
 
-def _inherited_columns(source: ClassState, visit: Visit) -> list[Event]:
+def _known_from_last_term(source: ClassState, visit: Visit) -> list[Event]:
     """After a reset, the activities stay. No one has to open each one again before it gets grades."""
     platform = source.platform
     if platform.last_course != visit.connection.course:
@@ -229,7 +230,7 @@ def _inherited_columns(source: ClassState, visit: Visit) -> list[Event]:
         if activity.chapter in source.coursework.chapters and not activity.is_deleted
     ]
     described = events.CourseDescribed(visit.connection.title, platform.services, visit.connection.start_ms)
-    return [described, *columns, *activities]
+    return [described, *columns, *activities, *platform.picked.values()]
 
 
 def _after_change(visit: Visit, class_id: str, token: str = "") -> Response:
@@ -256,10 +257,11 @@ def _missing_assignments(state: ClassState, chapter_ids: Iterable[str]) -> list[
 def _note_picked(class_id: str, chapter_ids: Iterable[str]) -> None:
     """Keep the dates of all of these chapters, or of none. The teacher can still cancel the platform's form."""
     with connections.changing(class_id) as state:
-        picked = [
-            events.ChapterPicked(assigned.chapter, assigned.due_ms or 0, assigned.opens_ms)
-            for assigned in _missing_assignments(state, chapter_ids)
-        ]
+        picked = []
+        for assigned in _missing_assignments(state, chapter_ids):
+            assert assigned.due_ms is not None
+            earlier = tuple(state.platform.activities_of(assigned.chapter))
+            picked.append(events.ChapterPicked(assigned.chapter, assigned.due_ms, assigned.opens_ms, earlier))
         site()[Classes].record(class_id, "teacher", picked)
 
 

@@ -69,8 +69,10 @@ class Visit:
         """
         if self.class_id is not None and self.teaches(self.class_id):
             return True
-        if self.launch is None or self.launch.is_deep_link:
-            return self.launch is not None
+        if self.launch is None:
+            return False
+        if self.launch.is_deep_link:
+            return True
         return _needs_choice(self.class_id) and _NON_EDITING not in self.launch.roles
 
     def token_for(self, class_id: str) -> str:

@@ -135,7 +135,7 @@ HOSTILE: dict[str, Callable[[], Iterable[Event]]] = {
     ),
     "grades": lambda: (events.GradeSent("m1", f"user {number}", "a" * 200, 1, 2) for number in range(1_000)),
     "activities": lambda: (restricted(f"{number:080}") for number in range(1_000)),
-    "access": lambda: [restricted("1"), *(events.AccessChanged("m1", f"user {n}", "1", True) for n in range(2_000))],
+    "access": lambda: [restricted("1"), *(events.AccessChanged("m1", f"user {n}", "1", False) for n in range(2_000))],
     "be the node": be_the_node,
 }
 
