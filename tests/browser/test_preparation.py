@@ -68,3 +68,16 @@ def test_a_teacher_sees_a_steps_notes_and_its_text_together(server: Server, open
         known.do("go_to_step", step=step)
         for part in ("#live-notes", f"#step-{step} .frame-story > p:visible", f"#step-{step} .goal"):
             expect(teacher.locator(part).first).to_be_in_viewport(ratio=0.99)
+
+
+def test_a_student_who_comes_during_a_later_vote_gets_its_words_and_those_after_it(
+    server: Server, open_page: Open
+) -> None:
+    known = new_class(server)
+    known.do("go_to_item", chapter="replication", place=1, step="reason")
+    address = f"{server.address}class/{known.id}/live#student={known.join('Mia')}"
+    phone = open_page(address, PHONE, ready=lambda page: page.wait_for_selector("#step-reason h2", state="attached"))
+    expect(phone.locator("#step-reason h2")).not_to_be_empty()
+    expect(phone.locator("#step-why h2")).to_be_empty()
+    known.do("go_to_step", step="why")
+    expect(phone.locator("#step-why h2")).not_to_be_empty()

@@ -14,6 +14,7 @@ from tests.support.campus import Campus, open_campus
 from tests.support.classroom import chapter_of as own_chapter
 from tests.support.gradebook_oracle import KnownClass
 from tests.support.lti_teacher import TeacherPage
+from tests.support.moodle.claims import LTI
 from tests.support.moodle.model import GRADE_SYNC, Activity, User
 from tests.support.term import MY_QUESTION, OWN_ITEMS
 from webapp.classroom.model import events
@@ -21,7 +22,7 @@ from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.personal_data import read_log
 from webapp.classroom.registry import Classes
 from webapp.cli import main
-from webapp.lti import comparison, terms
+from webapp.lti import activities, comparison, terms
 from webapp.lti.views import arrivals
 
 pytestmark = pytest.mark.slow
@@ -51,9 +52,9 @@ class Term:
     def add(self, *chapters: str) -> list[Activity]:
         return self.moodle.save_deep_link(self.moodle.course, self.tool, self.picker().pick(*chapters))
 
-    def enter(self, student: User, activity: Activity) -> list[str]:
-        """Return the chapters that a student gets, a few seconds from now."""
-        self.campus.now_s += 5
+    def enter(self, student: User, activity: Activity, in_s: int = 5) -> list[str]:
+        """Return the chapters that a student gets, by default once the last reading is too old."""
+        self.campus.now_s += in_s
         answer = self.campus.launch(self.moodle.claims(student, activity))
         assert answer.status_code == 303, answer.text
         self.known.students[student] = answer.location.split("#student=")[1]
@@ -71,8 +72,8 @@ class Term:
             self.campus.work()
         return self.known.ask("GET", "gradebook")
 
-    def grades(self, student: User, *activities: Activity) -> list[float | None]:
-        return [self.moodle.grade(activity, student) for activity in activities]
+    def grades(self, student: User, *graded: Activity) -> list[float | None]:
+        return [self.moodle.grade(activity, student) for activity in graded]
 
 
 @pytest.fixture
@@ -227,6 +228,49 @@ def test_in_an_outage_a_newcomer_only_gets_the_restricted_chapter_that_they_came
     assert term.known.chapters_of(moodle.dev) == ["replication", "quorums", "c1"]
 
 
+def test_a_reading_does_not_undo_what_the_class_has_learned_since_it_began(term: Term) -> None:
+    dev = term.moodle.dev
+    replication, quorums = term.add("replication", "quorums")
+    quorums.group = frozenset()
+    term.enter(dev, replication)
+    earlier = term.campus.reconciler.readings.new(term.known.id).reading
+    quorums.group = frozenset({dev.id})
+    replication.group = frozenset()
+    assert term.enter(dev, quorums) == ["quorums"]
+    assert activities.from_reading(term.known.id, term.state, earlier, 0) == []
+
+
+def test_a_student_who_was_just_enrolled_gets_a_new_reading(term: Term) -> None:
+    moodle = term.moodle
+    replication, quorums = term.add("replication", "quorums")
+    quorums.group = frozenset(moodle.users)
+    term.later()
+    moodle.enroll(moodle.course, moodle.add_user("Outsider"))
+    term.campus.reconciler.readings.new(term.known.id)
+    later = moodle.add_user("Later")
+    moodle.enroll(moodle.course, later)
+    quorums.group |= {later.id}
+    assert term.enter(later, replication, in_s=0) == ["replication", "quorums"]
+
+
+def test_points_are_sent_when_their_chapter_opens_and_guests_see_nothing_before(term: Term) -> None:
+    moodle = term.moodle
+    [replication] = term.add("replication")
+    term.enter(moodle.dev, replication)
+    term.known.assign("replication", DAY_S, opens_in_s=60)
+    term.solve(moodle.dev)
+    term.later(0)
+    assert term.grades(moodle.dev, replication) == [None]
+    guest = moodle.claims(moodle.fay, replication) | {f"{LTI}/roles": []}
+    assert "sleeps through a write" not in term.campus.launch(guest).text
+    term.campus.work()
+
+    term.campus.now_s += 60
+    term.campus.work()
+    assert term.grades(moodle.dev, replication) == [1]
+    assert "sleeps through a write" in term.campus.launch(guest).text
+
+
 def test_an_activity_without_a_grade_says_so_and_its_restriction_applies(term: Term) -> None:
     moodle = term.moodle
     [replication] = term.add("replication")
@@ -315,6 +359,15 @@ def test_deleting_all_activities_and_adding_them_again_is_only_a_doubt_after_the
     assert (term.later()["status"], term.grades(term.moodle.dev, again)) == expected
 
 
+def test_a_launch_alone_shows_a_new_column(term: Term) -> None:
+    [quorums] = term.add("quorums")
+    term.enter(term.moodle.dev, quorums)
+    term.moodle.remove_grade_items(term.moodle.course)
+    term.moodle.intercept = lambda: abort(503) if "services" in request.path else None
+    term.enter(term.moodle.dev, quorums)
+    assert term.state.platform.new_term_sign == "columns_replaced"
+
+
 def test_one_of_several_activities_that_is_added_again_is_no_doubt(term: Term) -> None:
     replication, quorums = term.add("replication", "quorums")
     term.enter(term.moodle.dev, quorums)
@@ -360,16 +413,16 @@ def test_a_student_who_joins_during_a_reading_is_not_missed(term: Term) -> None:
 
 def test_a_class_that_arrives_together_shares_one_reading(term: Term) -> None:
     moodle = term.moodle
-    activities = term.add("replication", "quorums", "c1")
+    links = term.add("replication", "quorums", "c1")
     students = [moodle.add_user(f"Student {number}") for number in range(12)]
     for student in students:
         moodle.enroll(moodle.course, student)
-    activities[2].group = frozenset({students[0].id})
+    links[2].group = frozenset({students[0].id})
     term.campus.now_s += 5
     moodle.exchanges.clear()
 
     def launch(place: int) -> int:
-        return term.campus.launch(moodle.claims(students[place], activities[place % 2])).status_code
+        return term.campus.launch(moodle.claims(students[place], links[place % 2])).status_code
 
     with ThreadPoolExecutor(len(students)) as pool:
         assert set(pool.map(launch, range(len(students)))) == {303}
