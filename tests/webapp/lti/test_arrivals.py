@@ -257,6 +257,7 @@ def test_points_are_sent_when_their_chapter_opens_and_guests_see_nothing_before(
     moodle = term.moodle
     [replication] = term.add("replication")
     term.enter(moodle.dev, replication)
+    term.later()
     term.known.assign("replication", DAY_S, opens_in_s=60)
     term.solve(moodle.dev)
     term.later(0)
