@@ -5,7 +5,7 @@ from playwright.sync_api import Route, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lecture_hall import LAPTOP, offers
-from tests.support.browser.pages import PHONE, Open
+from tests.support.browser.pages import PHONE, Open, shown_text
 from tests.support.classroom import new_class
 from tests.support.server import Server
 
@@ -49,7 +49,7 @@ def test_a_students_page_gets_no_answer_before_its_vote_has_closed(server: Serve
     known = new_class(server)
     known.do("go_to_item", chapter="replication", place=2, step="guess")
     address = f"{server.address}class/{known.id}/live#student={known.join('Mia')}"
-    phone = open_page(address, PHONE, ready=lambda page: page.get_by_text("Apple. Most nodes say so.").last.wait_for())
+    phone = open_page(address, PHONE, ready=lambda page: shown_text(page, "Apple. Most nodes say so.").last.wait_for())
     assert "never a vote" not in phone.content()
     # The page asks again if the words don't arrive.
     phone.route("**/words/why*", lambda route: route.fulfill(body="{"), times=1)

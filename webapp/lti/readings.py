@@ -26,7 +26,7 @@ FRESH_MS_PER_STUDENT = 120
 _RESULT_BYTES = 170
 
 
-class Snapshot(Struct, frozen=True):
+class KeptReading(Struct, frozen=True):
     """A reading, and when it was last made in full.
 
     Attributes:
@@ -58,12 +58,12 @@ class Readings:
     def __init__(self, classes: Classes, platforms: Platforms) -> None:
         self._classes = classes
         self._platforms = platforms
-        self._snapshots = WeakKeyDictionary[ClassState, Snapshot]()
-        self._in_progress: dict[str, Future[Snapshot]] = {}
+        self._snapshots = WeakKeyDictionary[ClassState, KeptReading]()
+        self._in_progress: dict[str, Future[KeptReading]] = {}
         # By its issuer: until when a platform has asked us to wait.
         self._retry_after_ms: dict[str, float] = {}
 
-    def latest(self, state: ClassState) -> Snapshot | None:
+    def latest(self, state: ClassState) -> KeptReading | None:
         """Return a class's latest reading, unless the class has learned of something that it lacks."""
         snapshot = self._snapshots.get(state)
         if snapshot is None or snapshot.course_seq != state.grades.course_seq:
@@ -71,11 +71,13 @@ class Readings:
         known = [*state.platform.columns, *_existing_activities(state)]
         return snapshot if snapshot.covered.issuperset(known) else None
 
-    def new(self, class_id: str, wait_s: float | None = None) -> Snapshot:
+    def new(self, class_id: str, wait_s: float | None = None) -> KeptReading:
         """Return a reading that begins after this call. Raises Unavailable, like ``recent``."""
         return self.recent(class_id, lambda _: False, wait_s)
 
-    def recent(self, class_id: str, is_enough: Callable[[Snapshot], bool], wait_s: float | None = None) -> Snapshot:
+    def recent(
+        self, class_id: str, is_enough: Callable[[KeptReading], bool], wait_s: float | None = None
+    ) -> KeptReading:
         """Return the latest reading or the one in progress if it's enough, or else one that begins after this call.
 
         Raises:
@@ -83,12 +85,12 @@ class Readings:
         """
         until_s = None if wait_s is None else time.monotonic() + wait_s
 
-        def finished(future: Future[Snapshot]) -> Snapshot:
+        def finished(future: Future[KeptReading]) -> KeptReading:
             if not wait([future], None if until_s is None else until_s - time.monotonic()).done:
                 raise Unavailable("the reading takes too long")
             return future.result()
 
-        def enough() -> Snapshot | None:
+        def enough() -> KeptReading | None:
             snapshot = self.latest(self._classes.preload(class_id).state)
             return snapshot if snapshot and is_enough(snapshot) else None
 
@@ -97,15 +99,15 @@ class Readings:
             finished(earlier)
         return enough() or finished(self._start(class_id))
 
-    def _start(self, class_id: str) -> Future[Snapshot]:
+    def _start(self, class_id: str) -> Future[KeptReading]:
         """Return the reading that's in progress, or else start one."""
-        future: Future[Snapshot] = Future()
+        future: Future[KeptReading] = Future()
         in_progress = self._in_progress.setdefault(class_id, future)
         if in_progress is future:
             threading.Thread(target=self._run, args=(class_id, future), name="reading", daemon=True).start()
         return in_progress
 
-    def keep(self, class_id: str, snapshot: Snapshot) -> None:
+    def keep(self, class_id: str, snapshot: KeptReading) -> None:
         """Make a reading the latest one, unless another has begun since."""
         classroom = self._classes.preload(class_id)
         kept = self._snapshots.get(classroom.state)
@@ -113,7 +115,7 @@ class Readings:
             classroom.gradebook_bytes = snapshot.memory_bytes
             self._snapshots[classroom.state] = snapshot
 
-    def _run(self, class_id: str, future: Future[Snapshot]) -> None:
+    def _run(self, class_id: str, future: Future[KeptReading]) -> None:
         try:
             finish = partial(future.set_result, self._read(class_id))
         except Exception as error:
@@ -122,7 +124,7 @@ class Readings:
         del self._in_progress[class_id]
         finish()
 
-    def _read(self, class_id: str) -> Snapshot:
+    def _read(self, class_id: str) -> KeptReading:
         state = self._classes.preload(class_id).state
         platform = state.platform
         if platform.course is None:
@@ -158,7 +160,7 @@ class Readings:
                 record(decide)
 
         found = [name for column in reading.columns for name in (column.id, str(column.resource_link_id))]
-        snapshot = Snapshot(reading, now_ms, course_seq, frozenset([*opened, *links, *found]))
+        snapshot = KeptReading(reading, now_ms, course_seq, frozenset([*opened, *links, *found]))
         self.keep(class_id, snapshot)
         return snapshot
 

@@ -10,7 +10,7 @@ from webapp.classroom.registry import Classes
 from webapp.lti import activities, comparison, roster, terms
 from webapp.lti.comparison import Reading
 from webapp.lti.launches import Launch
-from webapp.lti.readings import Readings, Snapshot
+from webapp.lti.readings import KeptReading, Readings
 from webapp.lti.services import Unavailable
 from webapp.lti.views import connections
 from webapp.server.requests import register_status
@@ -71,7 +71,7 @@ def check_for_student(class_id: str, launch: Launch) -> Reading | None:
 def _recent_reading(class_id: str, user: str, wait_s: float) -> Reading:
     """Return a reading that's a few seconds old at most. Raises Unavailable."""
 
-    def is_enough(snapshot: Snapshot) -> bool:
+    def is_enough(snapshot: KeptReading) -> bool:
         is_fresh = snapshot.is_fresh(connections.state_of(class_id), site()[Classes].wall_ms(), FRESH_MS)
         # They may have been enrolled since.
         return is_fresh and snapshot.reading.is_enrolled(user) is not False
