@@ -67,7 +67,7 @@ export async function drawImage(request) {
 /** @param {OffscreenStage} stage @param {ImageRequest} request */
 async function drawGif(stage, request) {
   const frames = framesOf(stage.timeline, request.part.to_us);
-  stage.keepRoomForStrip(frames);
+  stage.keepLayout(frames);
   // All frames have the size of the last, but only that gives away the verdict.
   const last = withText(await viewsAt(stage, request, request.part.to_us, false), paragraphsOf(request));
   const blob = await animation(frames, async (frame) => {

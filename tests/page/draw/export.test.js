@@ -182,6 +182,28 @@ test("a GIF holds still frames and the last one, and can be canceled", async (co
   recording.check();
 });
 
+test("a picture has no card for a client that has done nothing, unless its animation needs one", async (context) => {
+  useGraphics(context);
+  const timeline = await timelineOf("new-old-inversion");
+  const offscreen = new OffscreenStage(timeline, "x", STAGE_SIZE, viewOf(timeline, 0).selection);
+  const cardsAt = (at_us) => {
+    offscreen.at(at_us, false);
+    return offscreen.box.querySelectorAll("g.client").length;
+  };
+  const [atStart, atEnd] = [cardsAt(0), cardsAt(timeline.until_us)];
+  assert.ok(atStart < atEnd);
+  offscreen.keepLayout([{ at_us: 0 }, { at_us: timeline.until_us }]);
+  assert.equal(cardsAt(0), atEnd);
+  offscreen.close();
+});
+
+test("a copy leaves out the cards that are folded for gossip", (context) => {
+  useGraphics(context);
+  const card = (name) => `<g class="${name}"><rect width="5" height="5" style="fill: #000; visibility: visible"/></g>`;
+  const rectanglesOf = (name) => copyOf(card(name)).querySelectorAll("rect").length;
+  assert.deepEqual([rectanglesOf("client"), rectanglesOf("client folded")], [1, 0]);
+});
+
 test("exported pictures are as recorded, and leave nothing in the page", async (context) => {
   useGraphics(context);
   const recording = new Recording(import.meta.filename, "pictures");

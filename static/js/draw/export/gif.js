@@ -26,7 +26,7 @@ const HOLD_MS = 2000;
  */
 export async function gif(clusters, frames, onProgress, shouldContinue) {
   const offscreen = new OffscreenStages(clusters, SIZE, new Selection());
-  for (const stage of offscreen.stages) stage.keepRoomForStrip(frames);
+  for (const stage of offscreen.stages) stage.keepLayout(frames);
   try {
     return await animation(frames, ({ at_us, isStill }) => offscreen.at(at_us, !isStill), onProgress, shouldContinue);
   } finally {

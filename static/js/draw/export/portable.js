@@ -14,7 +14,8 @@ const GEOMETRY = {
   path: ["d"],
   rect: ["x", "y", "width", "height", "rx"],
 };
-const NOT_SHOWN = "defs, title, [data-hit], .hit";
+/** During gossip, a client's card only has its buttons, which a picture lacks. */
+const NOT_SHOWN = "defs, title, [data-hit], .hit, .client.folded";
 const XLINK = "http://www.w3.org/1999/xlink";
 
 /** An emoji has colors, which an outline would lose. */

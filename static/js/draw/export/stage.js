@@ -36,10 +36,17 @@ export class OffscreenStage {
     this.stage = new Stage(this.box, null);
     this.stripBox = offscreenBox("strip");
     this.keepsRoomForStrip = false;
+    /** The clients that have a card even before they do anything. @type {string[]} */
+    this.laterClients = [];
   }
 
-  /** If some frames of an animation have a strip, give all of them its height. @param {{ at_us: number }[]} frames */
-  keepRoomForStrip(frames) {
+  /**
+   * Give all frames of an animation the same layout, with room for a strip or a client that only some of them have.
+   * @param {{ at_us: number }[]} frames
+   */
+  keepLayout(frames) {
+    const clients = sceneAt(this.timeline, frames.at(-1)?.at_us ?? 0, this.key)?.clients ?? [];
+    this.laterClients = clients.filter(({ latest }) => latest).map(({ id }) => id);
     this.keepsRoomForStrip = frames.some(({ at_us }) => this.timeline.at("strip", "strip", at_us));
   }
 
@@ -48,7 +55,9 @@ export class OffscreenStage {
     const { timeline, selection } = this;
     const scene = sceneAt(timeline, at_us, this.key);
     if (!scene) throw new Error("nothing to draw");
-    return { scene, timeline, at_us, isMoving, selection };
+    // Without its buttons, the card of a client that has done nothing would be an empty bar.
+    const bystanders = scene.clients.map(({ id }) => id).filter((id) => !this.laterClients.includes(id));
+    return { scene, timeline, at_us, isMoving, selection, bystanders };
   }
 
   /** @param {number} at_us @param {boolean} isMoving @returns {SvgImage} */
