@@ -4,6 +4,8 @@ No disk is wiped here. After that, a built-in node signs its versions with a new
 """
 
 import random
+import subprocess
+import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from importlib import import_module
@@ -17,6 +19,7 @@ from engine.cluster import PROTOCOLS
 from engine.model.changes import MessageState, OperationState, RecordState
 from engine.model.commands import Command, Configure, Crash, Delete, Gossip, Link, Read, Restart, Write
 from engine.model.outcomes import Refused
+from tests.support import ROOT
 from tests.support.protocols import own_protocols
 from tests.support.seeds import each_seed
 
@@ -70,3 +73,16 @@ def test_a_node_that_restarts_can_catch_up(catches_up: bool, values: dict[str, s
     sim.restart("n3")
     sim.run_until(qs.SECOND)
     assert sim.inspect("n3").values == values
+
+
+@pytest.mark.slow
+def test_as_a_script_it_prints_a_run_or_says_what_to_install() -> None:
+    def run(*options: str) -> str:
+        command = [sys.executable, *options, ROOT / "examples" / "leaderless.py"]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        return done.stdout + done.stderr
+
+    *_, missed, updated, ending = run().splitlines()
+    assert (missed[-12:], updated[-11:]) == ("n3 has apple", "n3 has plum")
+    assert ending == "The write of plum was OK, and the read returned plum."
+    assert run("-I", "-S").startswith("First run `python3 run.py --install`.")
