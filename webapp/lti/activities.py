@@ -32,11 +32,11 @@ def from_launch(state: ClassState, link: str, chapter: str | None, column: str |
 def from_reading(class_id: str, state: ClassState, reading: Reading, now_ms: int) -> list[Event]:
     """Return the events for what's new about the activities, and about who can open them."""
     platform = state.platform
-    activities = {
-        link: activity
-        for link, activity in _as_read(class_id, state, reading).items()
-        if platform.activity_seqs.get(link, 0) <= reading.seq
-    }
+    activities = _as_read(class_id, state, reading)
+    for link, seq in platform.activity_seqs.items():
+        if seq > reading.seq and link in platform.activities:
+            # A launch says everything about its activity, except whether that's restricted.
+            activities[link] = structs.replace(platform.activities[link], is_restricted=activities[link].is_restricted)
     news: list[Event] = [
         ActivityDescribed(link, activity)
         for link, activity in activities.items()

@@ -23,6 +23,7 @@ from webapp.classroom.people.personal_data import read_log
 from webapp.classroom.registry import Classes
 from webapp.cli import main
 from webapp.lti import activities, comparison, terms
+from webapp.lti.services import CourseServices
 from webapp.lti.views import arrivals
 
 pytestmark = pytest.mark.slow
@@ -235,9 +236,26 @@ def test_a_reading_does_not_undo_what_the_class_has_learned_since_it_began(term:
     term.enter(dev, replication)
     earlier = term.campus.reconciler.readings.new(term.known.id).reading
     quorums.group = frozenset({dev.id})
-    replication.group = frozenset()
-    assert term.enter(dev, quorums) == ["quorums"]
+    quorums.custom["chapter"] = "replication"
+    term.enter(dev, quorums)
     assert activities.from_reading(term.known.id, term.state, earlier, 0) == []
+
+
+def test_an_activity_that_is_first_opened_during_a_reading_gets_its_restriction(
+    term: Term, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    [quiz] = term.add("c1")
+    quiz.group = frozenset()
+    read = CourseServices.read
+
+    def read_during_a_launch(*arguments: Any) -> comparison.Reading:
+        launched = activities.from_launch(term.state, quiz.id, "c1", None)
+        term.campus.site[Classes].record(term.known.id, "class", launched)
+        return read(*arguments)
+
+    monkeypatch.setattr(CourseServices, "read", read_during_a_launch)
+    term.campus.reconciler.readings.new(term.known.id)
+    assert term.state.platform.is_restricted(quiz.id)
 
 
 def test_a_student_who_was_just_enrolled_gets_a_new_reading(term: Term) -> None:

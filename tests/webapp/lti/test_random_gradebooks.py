@@ -311,7 +311,7 @@ class RandomCourse(RuleBasedStateMachine):
         if not column.grades:
             column.use_scale(steps=3)
 
-    # Who can open what
+    # Restrictions
 
     @rule(chapter=st.sampled_from(CHAPTERS), in_s=st.sampled_from([HOUR_S, 5 * DAY_S]))
     def set_opening_date(self, chapter: str, in_s: int) -> None:
