@@ -5,6 +5,7 @@ from typing import Any
 
 import msgspec
 from msgspec import inspect as shapes
+from socketio.packet import Packet
 
 from engine.cluster import PROTOCOLS
 from engine.model.changes import Change, MessageState, NodeState
@@ -119,9 +120,12 @@ class RequestMaker(Maker):
             argument = self._other(event)
         if self.rng.random() < SPOILT_CHANCE:
             try:
-                return event, msgspec.json.decode(msgspec.json.encode(self.spoilt(argument)))
+                spoilt = msgspec.json.decode(msgspec.json.encode(self.spoilt(argument)))
+                Packet(data=[event, spoilt])
             except msgspec.DecodeError, RecursionError:
-                pass  # It wouldn't reach a handler. The fuzzer `packets` sends those.
+                pass  # The test client can't send it. The fuzzer `packets` sends those as text.
+            else:
+                return event, spoilt
         return event, msgspec.json.decode(msgspec.json.encode(argument))
 
     def _room_command(self) -> dict[str, Any]:

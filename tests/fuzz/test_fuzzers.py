@@ -77,3 +77,14 @@ def test_a_rerun_takes_new_seeds_and_reports_the_test_that_fails() -> None:
     assert reruns.rerun(planted, 1) == []
     (problem,) = reruns.rerun(planted, 2)
     assert "test_with_a_bad_seed[range(20, 30)]" in problem
+
+
+def test_events_leaves_out_what_is_too_deep_for_its_own_client(monkeypatch: pytest.MonkeyPatch) -> None:
+    deep: object = 1
+    for _ in range(5_000):
+        deep = {"a": deep}
+    monkeypatch.setattr("tests.fuzz.requests.SPOILT_CHANCE", 1)
+    monkeypatch.setattr("tests.fuzz.requests.RequestMaker.spoilt", lambda *_: {"command": deep})
+    with event_fuzz(0) as fuzz:
+        fuzz.run(10)
+    assert len(fuzz.sent) > 10
