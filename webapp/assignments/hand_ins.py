@@ -311,8 +311,8 @@ class HandIns:
         also records the student's best score, which is their lowest.
 
         Raises:
-            Refused: not_assigned if there's no such item, not_open for an own item of a closed chapter that
-                isn't live, wrong_proof, or the reason why the proof can't be replayed.
+            Refused: not_assigned if there's no such item, not_open if the teacher wrote it and its chapter is
+                closed (unless it's live), wrong_proof, or the reason why the proof can't be replayed.
         """
         at_ms = self.classes.wall_ms()
         state = self.classes.state(access.class_id)

@@ -85,12 +85,12 @@ class Connector(ServiceConnector):
         session = platform_session()
         super().__init__(registration, session)
         self._tokens: dict[str, str] = {}
-        # Those of the latest access token, if the platform has named them. It may give fewer than we've asked for.
+        # The latest access token's scopes, if the platform has named them. It may grant fewer than we've asked for.
         self.granted_scopes: list[str] = []
         session.hooks["response"].append(self._note_scopes)
 
     def _note_scopes(self, answer: requests.Response, **_: object) -> None:
-        """The library only keeps the token."""
+        """Remember which scopes came with an access token, because the library drops them."""
         if answer.request.method == "POST":
             with suppress(ValueError, LookupError, TypeError, AttributeError):
                 self.granted_scopes = answer.json()["scope"].split()

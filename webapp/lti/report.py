@@ -12,7 +12,7 @@ from webapp.lti.comparison import NO_SCORE, NOT_ENROLLED_STATUSES, Column, Grade
 
 _ByChapter: TypeAlias = Mapping[str | None, list[Column]]
 
-# If this share of a column's grades has the same fault, it's the column's. With a scale, a few are right by chance.
+# If this share of a column's grades has the same fault, we blame the column. With a scale, a few are right by chance.
 COMMON_SHARE = 0.75
 # The students' differences that each cause of a whole column explains.
 _EXPLAINS: dict[ColumnReason | None, tuple[GradeReason, ...]] = {
