@@ -80,6 +80,7 @@ def test_a_small_frame_leads_to_a_new_tab_first(page: Page) -> None:
     work = work_frame(page)
     start = work.get_by_role("link", name="Start: 1.1")
     expect(page.frame_locator("#contentframe").get_by_text("so it opens in a new tab")).to_be_in_viewport()
+    expect(work.get_by_role("link", name="Open in a new tab")).to_have_count(0)
     with page.context.expect_page() as opened:
         start.click()
     press(opened.value, "Continue as Dev Test")

@@ -106,6 +106,22 @@ def test_a_student_gets_neither_the_chapter_nor_a_zero_of_an_activity_that_they_
     assert (report["status"], reasons(report)) == ("arrived", ["restricted", "restricted"])
 
 
+def test_an_activitys_page_counts_only_the_students_who_get_its_chapter(term: Term) -> None:
+    moodle = term.moodle
+    replication, quorums, quiz = term.add("replication", "quorums", "c1")
+    quorums.group = frozenset({moodle.dev.id})
+    quiz.from_s = moodle.now() + 30 * DAY_S
+    for student in (moodle.dev, moodle.fay):
+        term.enter(student, replication)
+
+    def page_of(activity: Activity) -> str:
+        return term.campus.page(moodle.claims(moodle.teacher, activity)).text
+
+    assert "· 0 of 2 finished" in page_of(replication)
+    assert "· 0 of 1 finished" in page_of(quorums)
+    assert "0 students" not in page_of(quiz)
+
+
 def test_a_zero_is_never_sent_on_the_strength_of_an_old_member_list(term: Term) -> None:
     [quorums] = term.add("quorums")
     term.enter(term.moodle.fay, quorums)

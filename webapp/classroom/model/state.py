@@ -42,6 +42,10 @@ class ClassState:
         assignment = self.coursework.assignments.get(chapter_id)
         if assignment is None or wall_ms < assignment.opens_ms:
             return False
+        return self.is_admitted(chapter_id, member_id)
+
+    def is_admitted(self, chapter_id: str, member_id: str) -> bool:
+        """Return True unless a platform's restrictions keep a student out of a chapter."""
         users = (user for user, student_id in self.people.users.items() if student_id == member_id)
         return self.platform.admits(chapter_id, users)
 

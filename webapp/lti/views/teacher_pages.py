@@ -234,7 +234,7 @@ def _activity(visit: Visit, launch: Launch, class_id: str, state: ClassState) ->
     if chapter_id is None:
         return {}
 
-    students = state.people.students
+    students = [student for student in state.people.students if state.is_admitted(chapter_id, student.id)]
     items = state.coursework.assigned(chapter_id)
     done = {
         key: {student.id for student in students if student.attempts(chapter_id, key)}
