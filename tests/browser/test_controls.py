@@ -15,6 +15,10 @@ ROWS = ("faults", "measure", "settings-requests", "settings-repair", "settings-n
 THINGS = (("node", "n2"), ("client", "A"), ("message",), ("link", "A>n2"), ("operation", "op2"))
 CARDS = [Place("#inspector", thing=thing) for thing in THINGS]
 HAS_ENDED = "id => quorumscope.timeline.at('operation', id, Infinity)?.outcome === 'ok'"
+SHOWS_ITS_ROOM = """() => {
+  const { run, connection, view } = quorumscope;
+  return run.room === connection.room && view.timeline === run.timeline && view.scene.operations.length === 0;
+}"""
 TIME = Place("#time-more", ("#time-toggle",))
 
 
@@ -55,7 +59,8 @@ def start(page: Page, event: str, request: dict) -> None:
         }""",
         [event, request],
     )
-    page.wait_for_function("quorumscope.view.scene.operations.length === 0")
+    # The first frame of the new room can come after the answer.
+    page.wait_for_function(SHOWS_ITS_ROOM)
 
 
 def dead(effects: dict[str, str | None]) -> list[str]:
