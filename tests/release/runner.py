@@ -69,7 +69,8 @@ def _run_job(name: str, job: Job, log: Path) -> Result:
     report.unlink(missing_ok=True)
     # If a program can't be installed, its tests are skipped, and say why.
     provide = ("-m", "tools.programs", *job.programs) if job.programs else ()
-    selection = job.selection or ("--job", name)
+    # As a separate argument, a name like "engine" would count as a path, and pytest would miss our conftest.py.
+    selection = job.selection or (f"--job={name}",)
     workers = ("--capture", "no") if job.is_serial else ("--numprocesses", "auto", "--dist", "worksteal")
     options = ("--junit-xml", str(report), "--override-ini", f"faulthandler_timeout={TEST_WITHIN_S}")
     with log.open("wb", buffering=0) as output:
