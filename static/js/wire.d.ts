@@ -696,6 +696,7 @@ export interface ClassToken {
  * - `has_tried`: Whether students have had their turn in this step.
  * - `scores`: How many students have solved the goal or challenge with each score, the best first.
  * - `run`: Which run the class cluster replays, as in the command `show_run`.
+ * - `sent_run`: The run that the teacher has sent last in this lecture.
  */
 export interface ClassView {
   readonly id: string;
@@ -722,6 +723,7 @@ export interface ClassView {
   readonly activity: ActivityView | null;
   readonly run: number | null;
   readonly solution: ShownSolution | null;
+  readonly sent_run: SentRun | null;
 }
 
 /**
@@ -1566,6 +1568,9 @@ export interface GoToItem {
 /**
  * Go to a step of the current lesson. A prediction becomes a question, and students try a puzzle.
  *
+ * If the class has left that step with a prediction, that returns with its votes. At the prediction's own step, the
+ * vote opens again, unless its answer has been shown.
+ *
  * Refusals: `not_live`, `not_now`, `unknown_step`.
  */
 export interface GoToStep {
@@ -2043,6 +2048,7 @@ export interface LectureSummary {
   readonly now_ms: number;
   readonly chapters: LectureChapter[];
   readonly questions: LectureQuestion[];
+  readonly sent_runs: SentRun[];
 }
 
 /**
@@ -3345,6 +3351,27 @@ export interface SendCommandRequest {
 }
 
 /**
+ * Send the class a recording of its cluster, up to `at_us` or now. It has no student's name.
+ *
+ * Students get its link immediately, and in the lecture's summary.
+ *
+ * Refusals: `not_live`, `not_now`, `predict_first`.
+ */
+export interface SendRun {
+  readonly type: "send_run";
+  readonly at_us?: number | null;
+}
+
+/**
+ * A `recording` that the teacher sent to the class at `sent_ms`. It plays from `from_us` on.
+ */
+export interface SentRun {
+  readonly recording: string;
+  readonly from_us: number;
+  readonly sent_ms: number;
+}
+
+/**
  * A code of the word catalog, with its facts. `nodes` fills in {nodes}, as a list in the reader's language.
  */
 export interface Sentence {
@@ -4457,4 +4484,5 @@ export type ClassCommand =
   HandInGoal |
   ConfirmClaims |
   DisconnectPlatform |
-  SetWhatIf;
+  SetWhatIf |
+  SendRun;

@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.class_scenes import as_published
+from tests.support.browser.learner import painted
 from tests.support.browser.lecture_hall import (
     LAPTOP,
     LectureHall,
@@ -146,6 +147,45 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     expect(phone.locator(".frame-title h1")).to_contain_text("watching your teacher")
     expect(projector.locator("#projector-step .won")).to_be_visible()
     offers(teacher, "Next:")
+
+
+def test_paging_back_keeps_the_votes_and_a_what_if_goes_to_the_phones(
+    server: Server, open_page: Open, subtests: pytest.Subtests
+) -> None:
+    known = new_class(server)
+    known.do("go_to_item", chapter="replication", place=1, step="guess")
+    hall = LectureHall(open_page, known)
+    teacher, projector, phone = hall.pages
+    phone.locator("#poll .choice").first.click()
+    expect(teacher.locator("#live-count")).to_contain_text("1 of 1 answered")
+    hall.press("Run it")
+    while teacher.evaluate("quorumscope.classroom.classView.poll"):
+        hall.press("")
+        painted(teacher)
+    while teacher.evaluate("quorumscope.classroom.classView.step") != "guess":
+        offers(teacher, "")
+        teacher.keyboard.press("PageUp")
+        offers(teacher, "")
+    expect(projector.locator(".votes b")).to_have_text(["1", "0", "0", "0"])
+    expect(projector.locator(".votes [data-right]")).to_be_visible()
+    check_pages(subtests, "earlier votes", *hall.pages)
+
+    press(teacher, "What if?")
+    teacher.click("[data-switch=n3]")
+    expect(phone.locator("g.node[data-node=n3]")).to_have_attribute("data-status", "down")
+    teacher.click("#more > summary")
+    press(teacher, "Share")
+    press(teacher, "Send to class")
+    expect(phone.locator(".toast")).to_contain_text("Your teacher sent you this run.")
+    known.do("set_what_if", is_on=False)
+    expect(phone.locator(".poll-note")).to_be_visible()
+    check_frame(subtests, "sent run", phone)
+    with phone.expect_popup() as opened:
+        phone.get_by_role("link", name="Open sent run").click()
+    expect(opened.value.locator("g.node[data-node=n3]")).to_have_attribute("data-status", "down")
+    known.do("end_live")
+    for page in (teacher, phone):
+        expect(page.get_by_role("link", name="Replay run 1")).to_be_visible()
 
 
 def test_the_projector_follows_a_figure_and_passes_keys_to_the_teacher(server: Server, open_page: Open) -> None:

@@ -16,7 +16,7 @@ from webapp.classroom.model.state import ClassState
 from webapp.lessons.lesson import built_in
 
 STUDENT_COMMANDS = ("set_student_id", "request_place", "hand_in_goal", "vote", "raise_hand", "answer_message")
-LIVE_COMMANDS = ("go_to_item", "set_mode", "set_stage", "ask_question", "show_run", "set_what_if")
+LIVE_COMMANDS = ("go_to_item", "set_mode", "set_stage", "ask_question", "show_run", "set_what_if", "send_run")
 OWN_CHAPTER = "own1"
 USUAL_COMMANDS = ("write", "write", "read", "read", "run", "step", "configure", "crash", "restart_all")
 CONSOLE_LINES = (

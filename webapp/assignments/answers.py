@@ -13,6 +13,7 @@ from webapp.assignments.results import ItemResult, Lateness
 from webapp.classroom.answers import ListedLecture
 from webapp.classroom.lecture.projections import VoteCounts
 from webapp.classroom.model.chapters import QuestionPicture
+from webapp.classroom.model.lectures import SentRun
 from webapp.course.on_call import TicketView
 from webapp.lessons.question import QuestionCard, RightAnswer
 from webapp.rooms.answers import Shared
@@ -292,3 +293,4 @@ class LectureSummary(Struct, frozen=True):
     now_ms: int
     chapters: list[LectureChapter]
     questions: list[LectureQuestion]
+    sent_runs: list[SentRun]

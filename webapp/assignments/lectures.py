@@ -59,13 +59,13 @@ def for_teacher(context: SummaryContext, lecture_id: str) -> LectureSummary:
 
     questions = map(described, sorted(ranks, key=lambda number: ranks[number]))
     chapters = list(_chapters(context, state, lecture))
-    return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, lazy(questions))
+    return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, lazy(questions), list(lecture.sent_runs))
 
 
 def for_student(context: SummaryContext, lecture_id: str, member_id: str) -> LectureSummary:
-    """Return the questions that a student voted on, in order. Raises Refused("unknown_lecture").
+    """Return the questions that a student voted on, and the runs that were sent. Raises Refused("unknown_lecture").
 
-    The others stay secret, because the lecture may have been a rehearsal.
+    Other questions stay secret, because the lecture may have been a rehearsal.
     """
     read_state = context.classes.reader(context.class_id)
     now_ms = context.classes.wall_ms()
@@ -90,7 +90,8 @@ def for_student(context: SummaryContext, lecture_id: str, member_id: str) -> Lec
         for chapter in _chapters(context, state, lecture)
     )
     chapters = [chapter for chapter in as_assigned_to_them if chapter.number or chapter.due_ms is not None]
-    return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, lazy(map(described, numbers)))
+    questions = lazy(map(described, numbers))
+    return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, questions, list(lecture.sent_runs))
 
 
 class Moments(NamedTuple):

@@ -312,13 +312,13 @@ def chapter_title(chapter_id: str, chapter: ClassChapter) -> str:
 
 
 def listed_lectures(read_state: ReadState, member_id: str | None = None) -> list[answers.ListedLecture]:
-    """Return a lazy list of a class's lectures, the latest first. A student only gets those in which they voted."""
+    """Return a lazy list of a class's lectures, the latest first. A student only gets those with something for them."""
     own_ids = read_state().people.identities(member_id) if member_id else None
 
     def described(number: int) -> answers.ListedLecture | None:
         site()[Rooms].yield_control()
         lecture = read_state().lectures.history[str(number)]
-        if own_ids and not any(poll.has_vote_of(own_ids) for poll in lecture.polls):
+        if own_ids and not lecture.sent_runs and not any(poll.has_vote_of(own_ids) for poll in lecture.polls):
             return None
         return answers.ListedLecture(lecture.id, lecture.began_ms, lecture.chapters)
 

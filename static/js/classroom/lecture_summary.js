@@ -12,6 +12,7 @@ import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button } from "./forms.js";
 import { cardStory, pollTexts, votes } from "./poll.js";
+import { sentRunLink } from "./sent_runs.js";
 
 /** @param {LectureSummary} summary @param {QuestionClusters} clusters @param {(chapter: string) => unknown} assign */
 export function teacherSummary(summary, clusters, assign) {
@@ -25,7 +26,7 @@ export function teacherSummary(summary, clusters, assign) {
     const action = button(t("lecture.assign"), () => assign(id), "primary");
     return nextStep(chapter, t("lecture.assign_about") + warning, action);
   };
-  return html`${heading(t("lecture.title"), summary)}${chapters.map(homework)}
+  return html`${heading(t("lecture.title"), summary)}${chapters.map(homework)}${sentRuns(summary)}
     ${questionList(t("lecture.hardest_first"), t("lecture.no_questions"), questions, clusters)}`;
 }
 
@@ -39,13 +40,25 @@ export function studentSummary(summary, clusters, classId, title) {
       ? nextStep(chapter, t("lecture.not_assigned"), link(t("lecture.practice"), `course/${chapter.id}`))
       : nextStep(chapter, deadline(chapter.due_ms, now_ms), link(t("lecture.open_assignment"), `class/${classId}`));
   const course = nextStep(null, t("lecture.no_homework"), link(t("lecture.open_course"), "course"));
-  return html`${heading(title, summary)}${chapters.length ? chapters.map(homework) : course}
+  return html`${heading(title, summary)}${chapters.length ? chapters.map(homework) : course}${sentRuns(summary)}
     ${questionList(t("lecture.your_answers"), t("lecture.no_answers"), questions, clusters)}`;
 }
 
 /** @param {string} text @param {LectureSummary} summary */
 const heading = (text, { title, began_ms }) =>
   html`<div><h1>${text}</h1><p class="soft">${title} · ${moment(began_ms)}</p></div>`;
+
+/** @param {number} at_ms */
+const timeOfDay = (at_ms) => new Date(at_ms).toLocaleTimeString(document.documentElement.lang, { timeStyle: "short" });
+
+/** @param {LectureSummary} summary */
+function sentRuns({ sent_runs }) {
+  if (!sent_runs.length) return nothing;
+  const links = sent_runs.map((run, place) =>
+    sentRunLink(run, t("lecture.sent_run", { number: place + 1, time: timeOfDay(run.sent_ms) })),
+  );
+  return html`<h2>${t("lecture.sent_runs")}</h2><p class="row">${links}</p>`;
+}
 
 /** @param {number} due_ms @param {number} now_ms */
 const deadline = (due_ms, now_ms) =>
@@ -73,7 +86,7 @@ function questionCard(asked, cluster) {
   const { topic, text, story, picture, card, tally, is_secret } = asked;
   const { question, choices } = pollTexts({ ...asked, step: null }, null);
   // The time tells apart a question that was asked twice.
-  const time = new Date(asked.asked_ms).toLocaleTimeString(document.documentElement.lang, { timeStyle: "short" });
+  const time = timeOfDay(asked.asked_ms);
   const paragraphs = card && text ? [text] : story;
   return html`<li class="card">
     <p class="row spread"><small>${topic ? `${topic} · ${time}` : time}</small>

@@ -16,6 +16,9 @@ export const UNSURE = "unsure";
 /** @param {PollView} poll */
 export const isVoting = ({ phase }) => phase === "voting" || phase === "voting_again";
 
+/** Return true if it's the prediction of the class's step. @param {PollView} poll @param {Classroom} classroom */
+export const isAtItsStep = ({ step }, { classView }) => step !== null && step === classView?.step;
+
 /**
  * Return a question's words. A lesson's are in its prose: the step's heading, and the labels of the radio buttons.
  * @param {Pick<PollView, "card" | "step" | "text" | "choices">} poll

@@ -22,6 +22,7 @@ import { button, Dialog, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
 import { questionWorksheet } from "./live_worksheet.js";
 import { askOnStage, isVoting, pollTexts, setting, votes } from "./poll.js";
+import { offerSending } from "./sent_runs.js";
 import { ViewSharing } from "./shared_view.js";
 
 /** Delay before the chapters are requested again. */
@@ -183,6 +184,7 @@ export class TeacherScreen {
     setText(byId("class-title"), view.title);
     setText(byId("live-chapter"), this.chapter ? chapterName(this.chapter) : "");
     this.showDoor(view);
+    offerSending(app, classroom);
     const worksheet = questionWorksheet(this.classroom);
     const results = worksheet
       ? html`<section class="card form">${worksheet.text}${worksheet.buttons}</section>`

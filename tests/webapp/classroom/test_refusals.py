@@ -118,6 +118,7 @@ def going_live(hall: Hall) -> Examples:
     yield c.AdvanceActivity(0), "not_live"
     yield c.ShowRun(), "not_live"
     yield c.SetWhatIf(True), "not_live"
+    yield c.SendRun(), "not_live"
 
 
 def in_a_sandbox(hall: Hall) -> Examples:
@@ -144,6 +145,7 @@ def in_a_sandbox(hall: Hall) -> Examples:
     yield c.Vote(1, 0), "poll_closed"
     hall.teach(c.AskQuestion(text="Why?"))
     yield c.Vote(1, 4), "unknown_choice"
+    yield c.SendRun(), "predict_first"
     yield c.AskQuestion(Read("B", "x")), "not_now"
 
 
@@ -162,6 +164,7 @@ def in_be_the_node(hall: Hall) -> Examples:
     record(hall, events.GroupJoined("m1", 1, 0), events.ActivityAdvanced())
     yield c.AnswerMessage(1, "hide_record"), "unknown_choice"
     yield c.SetWhatIf(True), "not_now"
+    yield c.SendRun(), "not_now"
 
 
 SITUATIONS = (

@@ -28,9 +28,10 @@ from webapp.classroom.model.chapters import ChallengeItem, Item, LessonItem, Que
 from webapp.classroom.model.choices import LETTERS
 from webapp.classroom.model.commands import ClassCommand
 from webapp.classroom.model.events import Event, ModeChanged, QuestionAsked, StageChanged
-from webapp.classroom.model.lectures import Live
+from webapp.classroom.model.lectures import Live, Poll
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.access import Access, are_branches, check
+from webapp.classroom.people.anonymity import without_names
 from webapp.content.worksheets import problems_of
 from webapp.course.question_kinds import draw
 from webapp.lessons.experiment import UNSURE, BrokenLesson, LessonStep
@@ -38,8 +39,8 @@ from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
 from webapp.lessons.solutions import Moves, as_proof, has_reached, solution_in
 from webapp.rooms.quotas import RunCache
-from webapp.rooms.registry import Rooms
-from webapp.rooms.sharing import Sharing
+from webapp.rooms.registry import Rooms, new_id
+from webapp.rooms.sharing import Sharing, detached
 from webapp.runs.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
 from webapp.runs.replay import Checkpoint, replay_stored
 from webapp.runs.scenarios import RoomStart
@@ -132,6 +133,8 @@ class LiveClasses:
                     self._judge_goal(access, state, command)
                 case commands.ShowRun(group):
                     self._show_run(access, state.live, group)
+                case commands.SendRun(at_us):
+                    self._send_run(access, state, at_us)
                 case commands.RequestPlace():
                     self._place(access, state)
                 case _:
@@ -303,12 +306,27 @@ class LiveClasses:
         branch = self._sharing.rewind(live.room, access.actor, branch_us, None, running=running)
         if self.rooms.current_run(branch).stops:
             self.rooms.submit(branch, access.actor, SetStops(()))
-        self._record(access, live, [events.WhatIfChanged(True), StageChanged(branch)])
+        self._record(access, live, [events.WhatIfChanged(True), StageChanged(branch, branch_us=branch_us)])
         self._pause_left_room(live)
 
     def _end_what_if(self, access: Access, live: Live) -> None:
         self._record(access, live, [events.WhatIfChanged(False)])
         self._continue_item(access.class_id)
+
+    def _send_run(self, access: Access, state: ClassState, at_us: Us | None) -> None:
+        live = state.live
+        if live.room is None:
+            raise Refused("not_now")
+        # In their copy of the recording, students could try what they're predicting.
+        if state.lectures.interrupted_vote or (live.poll and live.poll.is_voting):
+            raise Refused("predict_first")
+        with self.rooms.quotas.turn():
+            row, entries = self.rooms.log(live.room, at_us)
+            entries = without_names(state.people, row, entries, self.rooms.yield_control)
+        recording = new_id(live.room)
+        self._sharing.store_recording(recording, detached(row), entries)
+        from_us = live.branch_us if live.branch_us < row.clock_us else 0
+        self._record(access, live, [events.RunSent(recording, from_us)])
 
     def _pause_left_room(self, live: Live) -> None:
         """Stop an item's clock now. Its viewers take a moment to leave, and only a log keeps the time in a crash."""
@@ -374,9 +392,11 @@ class LiveClasses:
         mode: events.Mode = "solo" if step.kind == "puzzle" else "watch"
         step_events: list[Event] = [events.StepChanged(step.id), ModeChanged(mode)]
 
+        earlier = live.predictions.get(step.id)
+        if earlier and mode == "watch" and _is_worth_resuming(earlier, experiment.steps):
+            return [*step_events, events.QuestionResumed(_resumed_phase(earlier, step))]
         if step.kind == "predict":
-            right = step.choices.index(step.right) if step.right in step.choices else None
-            return [*step_events, QuestionAsked((*step.choices, UNSURE), step=step.id, right=right)]
+            return [*step_events, _prediction_event(step)]
         if live.poll is None or live.poll.phase == "running":
             return step_events
 
@@ -699,6 +719,26 @@ def _step_or_first(lesson: Lesson, step_id: str | None) -> LessonStep:
     """Return a step, or else the first one. The lesson may have changed since the class was there."""
     steps = lesson.experiment.steps
     return next((step for step in steps if step.id == step_id), steps[0])
+
+
+def _prediction_event(step: LessonStep) -> QuestionAsked:
+    right = step.choices.index(step.right) if step.right in step.choices else None
+    return QuestionAsked((*step.choices, UNSURE), step=step.id, right=right)
+
+
+def _is_worth_resuming(poll: Poll, steps: Sequence[LessonStep]) -> bool:
+    """Return True if a prediction has votes, and the lesson still has it. A rehearsal has none."""
+    asked = structs.replace(poll.asked, stage=None)
+    return any(poll.votes) and any(_prediction_event(step) == asked for step in steps)
+
+
+def _resumed_phase(poll: Poll, step: LessonStep) -> events.Phase:
+    """Return a prediction's phase at a step. A teacher who has ended its vote too early can take that back."""
+    if poll.is_answered:
+        return "answered"
+    if poll.asked.step != step.id:
+        return "running"
+    return "voting_again" if len(poll.votes) > 1 else "voting"
 
 
 def _what_places_depend_on(state: ClassState) -> object:

@@ -18,7 +18,7 @@ from webapp.classroom.model.be_the_node import (
 from webapp.classroom.model.chapters import QuestionItem
 from webapp.classroom.model.commands import ComparedBranch, SharedOverlay, ShareView
 from webapp.classroom.model.events import LECTURE_MS, Door, Mode, Phase, ShownSolution
-from webapp.classroom.model.lectures import Live, Plan, Poll
+from webapp.classroom.model.lectures import Live, Plan, Poll, SentRun
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people.admission import PendingJoin
 from webapp.classroom.people.permissions import Role
@@ -94,6 +94,7 @@ class ClassView(Struct, frozen=True):
     - `has_tried`: Whether students have had their turn in this step.
     - `scores`: How many students have solved the goal or challenge with each score, the best first.
     - `run`: Which run the class cluster replays, as in the command `show_run`.
+    - `sent_run`: The run that the teacher has sent last in this lecture.
     """
 
     id: str
@@ -120,6 +121,7 @@ class ClassView(Struct, frozen=True):
     activity: ActivityView | None
     run: int | None
     solution: ShownSolution | None
+    sent_run: SentRun | None
 
 
 class OwnView(Struct, frozen=True):
@@ -182,7 +184,7 @@ class TeacherView(Struct, frozen=True):
 CLASS_VIEWS: tuple[type[Struct], ...] = (
     ClassView, ItemView, PollView, VoteCounts, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster,
     RosterRow, PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, Lie, ShownSolution,
-    EndedLecture, SharedOverlay, ComparedBranch, Plan,
+    EndedLecture, SharedOverlay, ComparedBranch, Plan, SentRun,
 )  # fmt: skip
 
 
@@ -213,6 +215,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         activity=live.activity.view() if live.activity else None,
         run=live.run,
         solution=live.solution,
+        sent_run=state.lectures.sent_run,
     )
 
 

@@ -277,6 +277,9 @@ class SetWhatIf(_ClassCommand, frozen=True):
 class GoToStep(_ClassCommand, frozen=True):
     """Go to a step of the current lesson. A prediction becomes a question, and students try a puzzle.
 
+    If the class has left that step with a prediction, that returns with its votes. At the prediction's own step, the
+    vote opens again, unless its answer has been shown.
+
     Refusals: ``not_live``, ``not_now``, ``unknown_step``.
     """
 
@@ -409,6 +412,17 @@ class ShowRun(_ClassCommand, frozen=True):
     group: _Number = 0
 
 
+class SendRun(_ClassCommand, frozen=True):
+    """Send the class a recording of its cluster, up to `at_us` or now. It has no student's name.
+
+    Students get its link immediately, and in the lecture's summary.
+
+    Refusals: ``not_live``, ``not_now``, ``predict_first``.
+    """
+
+    at_us: _Moment | None = None
+
+
 class LowerHand(_ClassCommand, frozen=True):
     """Lower a student's hand.
 
@@ -484,7 +498,7 @@ ClassCommand: TypeAlias = (
     | ReplaceMemberLink | RestoreMember | AnswerClaim | CountLateWork | RestoreChapter
     | StartLive | EndLive | GoToItem | GoToStep | SetMode | SetStage | ShareView | AskQuestion | AdvanceQuestion
     | AdvanceActivity | ShowRun | LowerHand | SetStudentId | RequestPlace | Vote | RaiseHand | AnswerMessage
-    | HandInGoal | ConfirmClaims | DisconnectPlatform | SetWhatIf
+    | HandInGoal | ConfirmClaims | DisconnectPlatform | SetWhatIf | SendRun
 )  # fmt: skip
 
 CLASS_COMMANDS: tuple[type[_ClassCommand], ...] = get_args(ClassCommand)
@@ -494,4 +508,4 @@ def creates_room(command: ClassCommand) -> bool:
     """Return True if a command counts as a new room, for the site's limits. All students' copies count as one."""
     if isinstance(command, SetWhatIf):
         return command.is_on
-    return isinstance(command, StartLive | GoToItem | ShowRun) or command == SetMode("solo")
+    return isinstance(command, StartLive | GoToItem | ShowRun | SendRun) or command == SetMode("solo")

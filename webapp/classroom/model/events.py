@@ -187,11 +187,22 @@ class ShownSolution(Struct, frozen=True):
 
 
 class StageChanged(_Event, frozen=True):
-    """Everyone now watches another room. If it replays a ``run``, that's as in the command ``ShowRun``."""
+    """Everyone now watches another room. If it replays a ``run``, that's as in the command ``ShowRun``.
+
+    The room of “What if?” has left the item's cluster at ``branch_us``.
+    """
 
     room: str
     run: int | None = None
     solution: ShownSolution | None = None
+    branch_us: Us = 0
+
+
+class RunSent(_Event, frozen=True):
+    """The teacher has sent the class a ``recording`` of its cluster, which plays from ``from_us`` on."""
+
+    recording: str
+    from_us: Us = 0
 
 
 class ModeChanged(_Event, frozen=True):
@@ -247,6 +258,12 @@ class QuestionAdvanced(_Event, frozen=True):
 
     phase: Phase
     stage: RoomMoment | None = None
+
+
+class QuestionResumed(_Event, frozen=True):
+    """The class is back at a lesson's step, and so is the prediction that it had there, with its votes."""
+
+    phase: Phase
 
 
 class Voted(_Event, frozen=True):
@@ -542,7 +559,8 @@ Event: TypeAlias = (
     ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
     | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
-    | WhatIfChanged | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
+    | WhatIfChanged | QuestionAdvanced | QuestionResumed | Voted | Solved | RunSent
+    | ActivityAdvanced | GroupJoined | MessageAnswered
     | Assigned | AnswerShown | LateWorkCounted | HandedIn
     | PlatformConnected | PlatformDisconnected | CourseDescribed | Launched
     | ColumnFound | ColumnRead | ColumnCeded | ActivityFound | ActivityDescribed | AccessChanged | ChapterPicked

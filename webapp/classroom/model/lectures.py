@@ -10,6 +10,7 @@ from sys import intern
 from msgspec import Struct, field
 
 from engine.model.outcomes import Refused
+from engine.model.units import Us
 from webapp.classroom.model import events
 from webapp.classroom.model.be_the_node import BeTheNode
 from webapp.classroom.model.chapters import (
@@ -25,7 +26,9 @@ from webapp.classroom.model.chapters import (
 from webapp.classroom.model.events import LECTURE_MS, Event, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
 
 # The events that begin or continue a lecture.
-_TEACHING = events.LiveChanged | events.ItemStarted | events.StepChanged | events.WhatIfChanged | QuestionAsked
+_TEACHING = (
+    events.LiveChanged | events.ItemStarted | events.StepChanged | events.WhatIfChanged | events.RunSent | QuestionAsked
+)
 
 # How many of the items that a live class has left can be resumed. No chapter of the course has as many.
 SUSPENDED_MAX = 20
@@ -84,9 +87,11 @@ class Live(Struct):
         item: None until the chapter has begun, or if there's only a sandbox.
         is_detour: Whether the item has left the chapter's bookmark where it was.
         room: The class cluster, or None if the item has no cluster.
+        branch_us: When that room left the cluster that “What if?” has interrupted, or else 0.
         origin: The room and the moment that students' copies start from.
         copies: The students' own rooms. They stay while the students watch.
         clients: The students' clients in Work together.
+        predictions: By a lesson's step, the prediction that was on screen when the class left it.
         solutions: Each student's best one, in the order in which they were found.
         run: Which run the class cluster replays, as in the command ``ShowRun``.
     """
@@ -100,10 +105,12 @@ class Live(Struct):
     step: str | None = None
     mode: Mode = "watch"
     room: str | None = None
+    branch_us: Us = 0
     origin: tuple[str, ModeChanged] | None = None
     copies: dict[str, str] = {}
     clients: dict[str, str] = {}
     poll: Poll | None = None
+    predictions: dict[str, Poll] = {}
     solutions: dict[str, events.Solved] = {}
     activity: BeTheNode | None = None
     run: int | None = None
@@ -129,6 +136,16 @@ class Live(Struct):
         with suppress(Refused):
             return item if asked == item.next_operation else None
         return None
+
+    def change_step(self, step: str) -> None:
+        if self.step and self.poll and self.poll.asked.step:
+            self.predictions[self.step] = self.poll
+        elif self.step:
+            self.predictions.pop(self.step, None)
+        self.step = step
+        self.origin = None
+        self.solutions = {}
+        self.run = self.solution = None
 
     def remove(self, member_id: str) -> None:
         """Take a student out of what the class is doing."""
@@ -157,6 +174,14 @@ class Plan(Struct, frozen=True):
     places: tuple[int, ...]
 
 
+class SentRun(Struct, frozen=True):
+    """A `recording` that the teacher sent to the class at `sent_ms`. It plays from `from_us` on."""
+
+    recording: str
+    from_us: Us
+    sent_ms: int
+
+
 class Lecture(Struct):
     """The time from going live until the end. If no one ends it, the next one begins after hours without teaching.
 
@@ -173,6 +198,7 @@ class Lecture(Struct):
     opened: str | None
     taught: list[str] = []
     polls: list[Poll] = []
+    sent_runs: list[SentRun] = []
     has_ended: bool = False
 
     @property
@@ -203,6 +229,11 @@ class Lectures:
     def ended(self) -> Lecture | None:
         """The latest lecture, unless the class is live."""
         return None if self.live.is_on else self.latest
+
+    @property
+    def sent_run(self) -> SentRun | None:
+        """The run that was sent last in the live lecture."""
+        return self.latest.sent_runs[-1] if self.live.is_on and self.latest and self.latest.sent_runs else None
 
     @property
     def interrupted_vote(self) -> Poll | None:
@@ -267,14 +298,12 @@ class Lectures:
             case events.ItemStarted():
                 self._start_item(event, seq, wall_ms)
             case events.StepChanged(step):
-                live.step = step
-                live.origin = None
-                live.solutions = {}
-                live.run = live.solution = None
+                live.change_step(step)
                 if not live.is_detour:
                     self.progress[live.chapter or ""] = Bookmark(live.place, step, wall_ms)
-            case events.StageChanged(room, run, solution):
+            case events.StageChanged(room, run, solution, branch_us):
                 self.stage = live.room = room
+                live.branch_us = branch_us
                 live.run = run
                 live.solution = solution
                 live.clients = {}
@@ -303,6 +332,9 @@ class Lectures:
                     live.poll.is_answered = True
                 elif phase == "closed":
                     live.poll = None
+            case events.QuestionResumed(phase) if live.step in live.predictions:
+                live.poll = live.predictions[live.step]
+                live.poll.phase = phase
             case events.Voted(member_id, choice) if live.poll:
                 live.poll.votes[-1][intern(member_id)] = choice
             case events.Solved(member_id):
@@ -333,6 +365,8 @@ class Lectures:
             lecture.taught.append(intern(live.chapter))
         if isinstance(event, QuestionAsked):
             lecture.polls.append(self.polls[-1])
+        if isinstance(event, events.RunSent):
+            lecture.sent_runs.append(SentRun(event.recording, event.from_us, wall_ms))
 
     def _start_item(self, event: events.ItemStarted, seq: int, wall_ms: int) -> None:
         chapter = self._chapters[event.chapter]

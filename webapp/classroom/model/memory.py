@@ -21,6 +21,8 @@ _GROUP_BYTES = 120_000
 # An item that the class has left, and each student's place in it.
 _SUSPENDED_BYTES = 800
 _PLACE_BYTES = 160
+# A lesson's step that the class has left with a prediction.
+_PREDICTION_BYTES = 200
 # A class only holds the digest of a picture.
 PICTURE_BYTES = 200
 
@@ -48,7 +50,7 @@ _REPLACING = (
     events.ClassNamed | events.DoorSet | events.LinkReplaced | events.MemberLinkReplaced | events.ClaimChanged
     | events.LiveChanged | events.StepChanged | events.StageChanged | events.ModeChanged
     | events.MemberPlaced | events.ActivityAdvanced | events.GroupJoined
-    | events.MessageAnswered | events.WhatIfChanged
+    | events.MessageAnswered | events.WhatIfChanged | events.QuestionResumed
 )  # fmt: skip
 
 
@@ -93,7 +95,9 @@ def live_bytes(lectures: Lectures) -> int:
     activities = [live.activity for live in (lectures.live, *lectures.suspended) if live.activity]
     groups = sum(len(activity.groups) + 1 for activity in activities)
     places = sum(len(live.copies) + len(live.clients) for live in lectures.suspended)
-    return _GROUP_BYTES * groups + _SUSPENDED_BYTES * len(lectures.suspended) + _PLACE_BYTES * places
+    predictions = sum(len(live.predictions) for live in (lectures.live, *lectures.suspended))
+    suspended_bytes = _SUSPENDED_BYTES * len(lectures.suspended) + _PLACE_BYTES * places
+    return _GROUP_BYTES * groups + suspended_bytes + _PREDICTION_BYTES * predictions
 
 
 def _hand_in_bytes(state: ClassState, hand_in: HandedIn) -> int:

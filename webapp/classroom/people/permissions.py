@@ -120,7 +120,7 @@ TABLE: dict[str, Rules] = {
     **_each("class.", "answer_claim", YES, YES),
     **_for_teachers("class.", "delete_chapter assign start_live end_live go_to_item share_view lower_hand"),
     **_for_teachers("class.", "go_to_step set_mode set_stage ask_question advance_question", _live),
-    **_for_teachers("class.", "advance_activity show_run set_what_if", _live),
+    **_for_teachers("class.", "advance_activity show_run set_what_if send_run", _live),
     **_each("class.", "set_student_id request_place hand_in_goal vote raise_hand answer_message", "students_only", YES),
     # Requests by HTTP
     **_for_teachers("", "manage"),

@@ -92,6 +92,49 @@ def test_what_if_frees_a_lessons_cluster_and_leaves_the_lesson_as_it_was(hall: H
     assert hall.state.lectures.progress["replication"].step == "guess"
 
 
+def votes_on_screen(hall: Hall) -> tuple[str, list[int]] | None:
+    poll = hall.sees(hall.viewer).poll
+    return poll and (poll.phase, hall.sees(hall.teacher, "roster").tally.counts)
+
+
+def test_paging_back_finds_each_step_with_the_votes_that_it_had(hall: Hall) -> None:
+    steps = [step.id for step in LESSONS.get(BUILT_IN["replication"].items[1].name).experiment.steps]
+    before, asks, finds, after = map(c.GoToStep, steps[steps.index("guess") - 1 :][:4])
+    anna, ben = hall.fill(2)
+    hall.teach(LESSON, asks)
+    vote(hall, anna, 1)
+
+    # The teacher was too fast for Ben.
+    hall.teach(finds, asks)
+    assert votes_on_screen(hall) == ("voting", [0, 1, 0, 0])
+    assert hall.sees(anna).poll.tally is None
+    hall.teach(c.AdvanceQuestion("voting_again"), before, asks)
+    assert hall.sees(anna).poll.phase == "voting_again"
+    vote(hall, ben, 2)
+    hall.teach(finds, before)
+    hall.teach(c.AdvanceQuestion("closed"), finds)
+    assert votes_on_screen(hall) == ("running", [0, 1, 1, 0])
+
+    hall.teach(c.AdvanceQuestion("answered"), after)
+    assert votes_on_screen(hall) is None
+    hall.restart()
+    for step in (finds, asks, finds):
+        hall.teach(step)
+        assert votes_on_screen(hall) == ("answered", [0, 1, 1, 0])
+    assert hall.refused(anna, c.Vote(1, 0)) == "poll_closed"
+    assert len(hall.state.lectures.polls) == 1
+
+
+def test_a_prediction_is_asked_again_if_it_was_canceled_or_had_no_votes(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    elsewhere, asks = c.GoToStep("write"), c.GoToStep("guess")
+    hall.teach(LESSON, asks, c.AdvanceQuestion("answered"), elsewhere, asks)
+    assert votes_on_screen(hall) == ("voting", [0, 0, 0, 0])
+    vote(hall, anna, 1)
+    hall.teach(elsewhere, asks, c.AdvanceQuestion("closed"), elsewhere, asks)
+    assert votes_on_screen(hall) == ("voting", [0, 0, 0, 0])
+
+
 def test_what_if_can_begin_in_the_past_and_waits_there(hall: Hall) -> None:
     hall.teach(LESSON)
     watch(hall, 0.5)
