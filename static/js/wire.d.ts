@@ -696,7 +696,7 @@ export interface ClassToken {
  * - `has_tried`: Whether students have had their turn in this step.
  * - `scores`: How many students have solved the goal or challenge with each score, the best first.
  * - `run`: Which run the class cluster replays, as in the command `show_run`.
- * - `sent_run`: The run that the teacher has sent last in this lecture.
+ * - `sent_run`: The run that the teacher sent last in this lecture. Null during a vote.
  */
 export interface ClassView {
   readonly id: string;
@@ -1568,7 +1568,7 @@ export interface GoToItem {
 /**
  * Go to a step of the current lesson. A prediction becomes a question, and students try a puzzle.
  *
- * If the class has left that step with a prediction, that returns with its votes. At the prediction's own step, the
+ * If that step has shown a prediction before, it returns with its votes. At the prediction's own step, the
  * vote opens again, unless its answer has been shown.
  *
  * Refusals: `not_live`, `not_now`, `unknown_step`.
@@ -3355,7 +3355,7 @@ export interface SendCommandRequest {
  *
  * Students get its link immediately, and in the lecture's summary.
  *
- * Refusals: `not_live`, `not_now`, `predict_first`.
+ * Refusals: `not_live`, `not_now`, `vote_is_open`.
  */
 export interface SendRun {
   readonly type: "send_run";

@@ -176,7 +176,7 @@ def test_paging_back_keeps_the_votes_and_a_what_if_goes_to_the_phones(
     teacher.click("#more > summary")
     press(teacher, "Share")
     press(teacher, "Send to class")
-    expect(phone.locator(".toast")).to_contain_text("Your teacher sent you this run.")
+    expect(phone.locator(".toast")).to_contain_text("Your teacher sent you a run.")
     known.do("set_what_if", is_on=False)
     expect(phone.locator(".poll-note")).to_be_visible()
     check_frame(subtests, "sent run", phone)

@@ -91,7 +91,8 @@ def for_student(context: SummaryContext, lecture_id: str, member_id: str) -> Lec
     )
     chapters = [chapter for chapter in as_assigned_to_them if chapter.number or chapter.due_ms is not None]
     questions = lazy(map(described, numbers))
-    return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, questions, list(lecture.sent_runs))
+    sent_runs = list(state.lectures.sent_runs(lecture))
+    return LectureSummary(state.title, lecture.began_ms, now_ms, chapters, questions, sent_runs)
 
 
 class Moments(NamedTuple):

@@ -312,7 +312,10 @@ def chapter_title(chapter_id: str, chapter: ClassChapter) -> str:
 
 
 def listed_lectures(read_state: ReadState, member_id: str | None = None) -> list[answers.ListedLecture]:
-    """Return a lazy list of a class's lectures, the latest first. A student only gets those with something for them."""
+    """Return a lazy list of a class's lectures, the latest first.
+
+    A student only gets those with their vote or a sent run.
+    """
     own_ids = read_state().people.identities(member_id) if member_id else None
 
     def described(number: int) -> answers.ListedLecture | None:

@@ -17,7 +17,7 @@ export const UNSURE = "unsure";
 export const isVoting = ({ phase }) => phase === "voting" || phase === "voting_again";
 
 /** Return true if it's the prediction of the class's step. @param {PollView} poll @param {Classroom} classroom */
-export const isAtItsStep = ({ step }, { classView }) => step !== null && step === classView?.step;
+export const isCurrentPrediction = ({ step }, { classView }) => step !== null && step === classView?.step;
 
 /**
  * Return a question's words. A lesson's are in its prose: the step's heading, and the labels of the radio buttons.

@@ -20,7 +20,7 @@ import { replayTitle } from "./be_the_node.js";
 import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedLine, wayTitle } from "./cover.js";
 import { codeLine } from "./door.js";
 import { questionWorksheet } from "./live_worksheet.js";
-import { askOnStage, isAtItsStep, pollTexts, setting, votes } from "./poll.js";
+import { askOnStage, isCurrentPrediction, pollTexts, setting, votes } from "./poll.js";
 import { fitText, showWhyEmpty } from "./projector.js";
 
 /** @implements {Part} */
@@ -98,7 +98,7 @@ export class ProjectorText {
   poll(poll, here) {
     const { question, choices } = pollTexts(poll, this.prose());
     // The prediction's own step already has the question.
-    if (poll.tally && isAtItsStep(poll, this.classroom)) return votes(choices, poll.tally);
+    if (poll.tally && isCurrentPrediction(poll, this.classroom)) return votes(choices, poll.tally);
     if (poll.tally) return html`<h2>${question}</h2>${votes(choices, poll.tally)}${reason(poll)}`;
     return html`${poll.card ? setting(poll, this.classroom) : nothing}
       <ol class="votes">${choices.map((label) => html`<li class="card small"><span>${label}</span></li>`)}</ol>

@@ -34,7 +34,7 @@ import {
 import { button } from "./forms.js";
 import { questionWorksheet } from "./live_worksheet.js";
 import { OverlayView } from "./overlay_view.js";
-import { askOnStage, isAtItsStep, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
+import { askOnStage, isCurrentPrediction, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
 import { sentRunLink } from "./sent_runs.js";
 import { Following } from "./shared_view.js";
 import { StudentEnding } from "./student_ending.js";
@@ -72,8 +72,8 @@ export class StudentScreen {
     this.unsent = null;
     /** The question and phase that were announced last. */
     this.announced = "";
-    /** The recording that the teacher has sent last; null: the page has only just opened. @type {string | null} */
-    this.sentRun = null;
+    /** The recording that the teacher sent last; null: the page has only just opened. @type {string | null} */
+    this.announcedRun = null;
     /** The challenge's board. It keeps the student's attempts while they watch. */
     this.game = { started: 0, root: createElement("main") };
     /** The end of a lesson loads another page. */
@@ -128,9 +128,9 @@ export class StudentScreen {
 
   /** @param {ClassView} view */
   announceSentRun({ sent_run }) {
-    const recording = sent_run?.recording ?? "";
-    if (recording && this.sentRun !== null && recording !== this.sentRun) toast(t("sent_run.arrived"));
-    this.sentRun = recording;
+    if (sent_run && this.announcedRun !== null && sent_run.recording !== this.announcedRun)
+      toast(t("sent_run.arrived"));
+    this.announcedRun = sent_run?.recording ?? this.announcedRun ?? "";
   }
 
   /** @param {ClassView} view @param {OwnView} own */
@@ -209,17 +209,17 @@ export class StudentScreen {
     if (this.following.isExploring && poll && isVoting(poll))
       return button(t("student.back_to_vote"), () => this.showVote(), "primary wraps");
     if (this.following.isExploring) return button(t("student.back"), () => this.following.back(), "primary wraps");
-    const hasRoomForRun = own.mode === "watch" && !(poll && isVoting(poll));
-    const sentRun = view.sent_run && hasRoomForRun ? sentRunLink(view.sent_run, t("sent_run.open")) : nothing;
+    // Students who try need the row for their actions.
+    const runLink = view.sent_run && own.mode === "watch" ? sentRunLink(view.sent_run, t("sent_run.open")) : nothing;
     if (poll && own.mode === "watch") {
       const note = t(`poll.note.${this.voteStatus(poll, own)}`);
-      return html`<p class="poll-note" ${announced}>${note}</p>${this.unsureButton(poll, own)}${sentRun}`;
+      return html`<p class="poll-note" ${announced}>${note}</p>${this.unsureButton(poll, own)}${runLink}`;
     }
     if (hasOwnPage(item) && this.classroom.item) {
       const label = t(item?.kind === "tickets" ? "student.open_tickets" : "student.open_lab");
       return html`<a class="button primary" target="_blank" href=${urlOf(this.classroom.item.path)}>${label}</a>`;
     }
-    return questionWorksheet(this.classroom)?.buttons ?? sentRun;
+    return questionWorksheet(this.classroom)?.buttons ?? runLink;
   }
 
   /** A lesson's prediction has one more choice. @param {PollView} poll @param {OwnView} own */
@@ -267,7 +267,7 @@ export class StudentScreen {
   poll(poll, own) {
     const { number, tally, phase, step } = poll;
     const { question, choices } = pollTexts(poll, document.getElementById("prose"));
-    if (tally && step !== null && !isAtItsStep(poll, this.classroom)) return null;
+    if (tally && step !== null && !isCurrentPrediction(poll, this.classroom)) return null;
     if (tally) return frameText(question, [votes(choices, tally, own.choice ?? own.first_choice), reason(poll)]);
 
     const chosen = this.unsent?.choice ?? own.choice;

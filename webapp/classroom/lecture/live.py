@@ -39,8 +39,8 @@ from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
 from webapp.lessons.solutions import Moves, as_proof, has_reached, solution_in
 from webapp.rooms.quotas import RunCache
-from webapp.rooms.registry import Rooms, new_id
-from webapp.rooms.sharing import Sharing, detached
+from webapp.rooms.registry import Rooms
+from webapp.rooms.sharing import Sharing
 from webapp.runs.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
 from webapp.runs.replay import Checkpoint, replay_stored
 from webapp.runs.scenarios import RoomStart
@@ -317,16 +317,18 @@ class LiveClasses:
         live = state.live
         if live.room is None:
             raise Refused("not_now")
-        # In their copy of the recording, students could try what they're predicting.
-        if state.lectures.interrupted_vote or (live.poll and live.poll.is_voting):
-            raise Refused("predict_first")
-        with self.rooms.quotas.turn():
-            row, entries = self.rooms.log(live.room, at_us)
-            entries = without_names(state.people, row, entries, self.rooms.yield_control)
-        recording = new_id(live.room)
-        self._sharing.store_recording(recording, detached(row), entries)
-        from_us = live.branch_us if live.branch_us < row.clock_us else 0
-        self._record(access, live, [events.RunSent(recording, from_us)])
+        if state.lectures.has_open_vote:
+            raise Refused("vote_is_open")
+        anonymize = partial(without_names, state.people, yield_control=self.rooms.yield_control)
+        # The class's log only has room for an ID, so even a short run becomes a recording.
+        shared = Sharing(self.rooms, link_max=0, anonymize=anonymize).share(live.room, at_us)
+        assert shared.run
+        from_us = live.branch_us if live.branch_us < shared.at_us else 0
+        try:
+            self._record(access, live, [events.RunSent(shared.run, from_us)])
+        except Refused:
+            self.rooms.discard(shared.run)
+            raise
 
     def _pause_left_room(self, live: Live) -> None:
         """Stop an item's clock now. Its viewers take a moment to leave, and only a log keeps the time in a crash."""
@@ -392,9 +394,9 @@ class LiveClasses:
         mode: events.Mode = "solo" if step.kind == "puzzle" else "watch"
         step_events: list[Event] = [events.StepChanged(step.id), ModeChanged(mode)]
 
-        earlier = live.predictions.get(step.id)
-        if earlier and mode == "watch" and _is_worth_resuming(earlier, experiment.steps):
-            return [*step_events, events.QuestionResumed(_resumed_phase(earlier, step))]
+        earlier = live.prediction_in(step.id)
+        if earlier and mode == "watch" and _is_worth_resuming(earlier, step, experiment.steps):
+            return [*step_events, *_resuming_events(earlier, step, live.poll)]
         if step.kind == "predict":
             return [*step_events, _prediction_event(step)]
         if live.poll is None or live.poll.phase == "running":
@@ -726,19 +728,27 @@ def _prediction_event(step: LessonStep) -> QuestionAsked:
     return QuestionAsked((*step.choices, UNSURE), step=step.id, right=right)
 
 
-def _is_worth_resuming(poll: Poll, steps: Sequence[LessonStep]) -> bool:
-    """Return True if a prediction has votes, and the lesson still has it. A rehearsal has none."""
+def _is_worth_resuming(poll: Poll, step: LessonStep, steps: Sequence[LessonStep]) -> bool:
+    """Return True if a prediction has votes, and is unchanged in the lesson. A rehearsal has no votes."""
+    if step.kind == "predict" and poll.asked.step != step.id:
+        return False
     asked = structs.replace(poll.asked, stage=None)
-    return any(poll.votes) and any(_prediction_event(step) == asked for step in steps)
+    return any(poll.votes) and asked in map(_prediction_event, steps)
 
 
-def _resumed_phase(poll: Poll, step: LessonStep) -> events.Phase:
-    """Return a prediction's phase at a step. A teacher who has ended its vote too early can take that back."""
+def _resuming_events(poll: Poll, step: LessonStep, current: Poll | None) -> list[Event]:
+    """Bring a prediction back. At its own step, a vote that has ended too early opens again."""
+    phase: events.Phase = "running"
     if poll.is_answered:
-        return "answered"
-    if poll.asked.step != step.id:
-        return "running"
-    return "voting_again" if len(poll.votes) > 1 else "voting"
+        phase = "answered"
+    elif poll.asked.step == step.id:
+        phase = "voting_again" if len(poll.votes) > 1 else "voting"
+
+    if current is poll and poll.is_voting and phase == "running":
+        # This vote ends like any other, so that the summary gets its cluster.
+        return [events.QuestionAdvanced(phase)]
+    closing_events = [events.QuestionAdvanced("closed")] if current and current is not poll else []
+    return [*closing_events, events.QuestionResumed(poll.asked.step or "", phase)]
 
 
 def _what_places_depend_on(state: ClassState) -> object:

@@ -94,7 +94,7 @@ class ClassView(Struct, frozen=True):
     - `has_tried`: Whether students have had their turn in this step.
     - `scores`: How many students have solved the goal or challenge with each score, the best first.
     - `run`: Which run the class cluster replays, as in the command `show_run`.
-    - `sent_run`: The run that the teacher has sent last in this lecture.
+    - `sent_run`: The run that the teacher sent last in this lecture. Null during a vote.
     """
 
     id: str
@@ -215,7 +215,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         activity=live.activity.view() if live.activity else None,
         run=live.run,
         solution=live.solution,
-        sent_run=state.lectures.sent_run,
+        sent_run=state.lectures.latest_sent_run,
     )
 
 

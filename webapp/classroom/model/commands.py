@@ -277,7 +277,7 @@ class SetWhatIf(_ClassCommand, frozen=True):
 class GoToStep(_ClassCommand, frozen=True):
     """Go to a step of the current lesson. A prediction becomes a question, and students try a puzzle.
 
-    If the class has left that step with a prediction, that returns with its votes. At the prediction's own step, the
+    If that step has shown a prediction before, it returns with its votes. At the prediction's own step, the
     vote opens again, unless its answer has been shown.
 
     Refusals: ``not_live``, ``not_now``, ``unknown_step``.
@@ -417,7 +417,7 @@ class SendRun(_ClassCommand, frozen=True):
 
     Students get its link immediately, and in the lecture's summary.
 
-    Refusals: ``not_live``, ``not_now``, ``predict_first``.
+    Refusals: ``not_live``, ``not_now``, ``vote_is_open``.
     """
 
     at_us: _Moment | None = None

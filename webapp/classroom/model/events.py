@@ -189,7 +189,7 @@ class ShownSolution(Struct, frozen=True):
 class StageChanged(_Event, frozen=True):
     """Everyone now watches another room. If it replays a ``run``, that's as in the command ``ShowRun``.
 
-    The room of “What if?” has left the item's cluster at ``branch_us``.
+    The room of “What if?” begins at ``branch_us``. Any later one may have another past, so it has none.
     """
 
     room: str
@@ -261,8 +261,9 @@ class QuestionAdvanced(_Event, frozen=True):
 
 
 class QuestionResumed(_Event, frozen=True):
-    """The class is back at a lesson's step, and so is the prediction that it had there, with its votes."""
+    """The class has returned to a step that showed the votes on the prediction in ``step``."""
 
+    step: str
     phase: Phase
 
 

@@ -5,6 +5,7 @@ The *stage* is the room of the class cluster, which everyone watches.
 
 from collections.abc import Collection, Mapping
 from contextlib import suppress
+from itertools import product
 from sys import intern
 
 from msgspec import Struct, field
@@ -40,6 +41,7 @@ class Poll(Struct):
     Attributes:
         voted_at: The cluster as the class saw it when it voted. None if there was none, or the log doesn't say.
         answered_at: That cluster when the class got the answer.
+        shown_in: The steps of a lesson in which it was on screen.
     """
 
     number: int
@@ -51,6 +53,7 @@ class Poll(Struct):
     is_answered: bool = False
     voted_at: events.RoomMoment | None = None
     answered_at: events.RoomMoment | None = None
+    shown_in: tuple[str, ...] = ()
 
     @property
     def choices(self) -> dict[str, int]:
@@ -87,11 +90,12 @@ class Live(Struct):
         item: None until the chapter has begun, or if there's only a sandbox.
         is_detour: Whether the item has left the chapter's bookmark where it was.
         room: The class cluster, or None if the item has no cluster.
-        branch_us: When that room left the cluster that “What if?” has interrupted, or else 0.
+        branch_us: The virtual time at which “What if?” began in that room, or 0.
         origin: The room and the moment that students' copies start from.
         copies: The students' own rooms. They stay while the students watch.
         clients: The students' clients in Work together.
-        predictions: By a lesson's step, the prediction that was on screen when the class left it.
+        predictions: A lesson's latest question for each step that asks one, unless it was canceled.
+        removed: The students who were removed since its first one. They lose their vote if that opens again.
         solutions: Each student's best one, in the order in which they were found.
         run: Which run the class cluster replays, as in the command ``ShowRun``.
     """
@@ -111,6 +115,7 @@ class Live(Struct):
     clients: dict[str, str] = {}
     poll: Poll | None = None
     predictions: dict[str, Poll] = {}
+    removed: tuple[str, ...] = ()
     solutions: dict[str, events.Solved] = {}
     activity: BeTheNode | None = None
     run: int | None = None
@@ -137,11 +142,42 @@ class Live(Struct):
             return item if asked == item.next_operation else None
         return None
 
-    def change_step(self, step: str) -> None:
-        if self.step and self.poll and self.poll.asked.step:
-            self.predictions[self.step] = self.poll
-        elif self.step:
+    def prediction_in(self, step: str) -> Poll | None:
+        """Return the prediction that a step has asked, or else the latest one that it has shown."""
+        shown = [poll for poll in self.predictions.values() if step in poll.shown_in]
+        return self.predictions.get(step) or max(shown, key=lambda poll: poll.number, default=None)
+
+    def _note_step(self) -> None:
+        if self.step and self.poll and self.poll.asked.step and self.step not in self.poll.shown_in:
+            self.poll.shown_in += (self.step,)
+
+    def advance_question(self, poll: Poll, event: events.QuestionAdvanced) -> None:
+        poll.note_stage(event)
+        is_canceled = event.phase == "closed" and poll.is_voting and poll.asked.step == self.step
+        if is_canceled and self.step:
             self.predictions.pop(self.step, None)
+        poll.phase = event.phase
+        if event.phase == "voting_again":
+            poll.votes.append({})
+        elif event.phase == "answered":
+            poll.is_answered = True
+            self._note_step()
+        elif event.phase == "closed":
+            self.poll = None
+
+    def resume_question(self, event: events.QuestionResumed) -> None:
+        self.poll = self.predictions[event.step]
+        self.poll.phase = event.phase
+        self._remove_open_votes(self.removed)
+
+    def _remove_open_votes(self, member_ids: Collection[str]) -> None:
+        # Results that everyone has seen don't change.
+        if self.poll and self.poll.is_voting:
+            for vote, member_id in product(self.poll.votes, member_ids):
+                vote.pop(member_id, None)
+
+    def change_step(self, step: str) -> None:
+        self._note_step()
         self.step = step
         self.origin = None
         self.solutions = {}
@@ -151,10 +187,9 @@ class Live(Struct):
         """Take a student out of what the class is doing."""
         self.solutions.pop(member_id, None)
         self.clients.pop(member_id, None)
-        # Results that everyone has seen don't change.
-        if self.poll and self.poll.is_voting:
-            for vote in self.poll.votes:
-                vote.pop(member_id, None)
+        self._remove_open_votes([member_id])
+        if self.predictions and member_id not in self.removed:
+            self.removed += (member_id,)
         if self.activity:
             self.activity.remove(member_id)
 
@@ -231,9 +266,18 @@ class Lectures:
         return None if self.live.is_on else self.latest
 
     @property
-    def sent_run(self) -> SentRun | None:
-        """The run that was sent last in the live lecture."""
-        return self.latest.sent_runs[-1] if self.live.is_on and self.latest and self.latest.sent_runs else None
+    def has_open_vote(self) -> bool:
+        """Whether the class is voting, or has interrupted a vote with “What if?”."""
+        return self.interrupted_vote is not None or (self.live.poll is not None and self.live.poll.is_voting)
+
+    def sent_runs(self, lecture: Lecture) -> list[SentRun]:
+        """Return the runs that students get. During a vote, they could try its question in their copy of one."""
+        return [] if self.has_open_vote else lecture.sent_runs
+
+    @property
+    def latest_sent_run(self) -> SentRun | None:
+        runs = self.sent_runs(self.latest) if self.live.is_on and self.latest else []
+        return runs[-1] if runs else None
 
     @property
     def interrupted_vote(self) -> Poll | None:
@@ -323,18 +367,12 @@ class Lectures:
                 live.poll = Poll(len(self.polls) + 1, event, wall_ms, live.item)
                 live.poll.voted_at = event.stage if live.room else None
                 self.polls.append(live.poll)
-            case events.QuestionAdvanced(phase) if live.poll:
-                live.poll.note_stage(event)
-                live.poll.phase = phase
-                if phase == "voting_again":
-                    live.poll.votes.append({})
-                elif phase == "answered":
-                    live.poll.is_answered = True
-                elif phase == "closed":
-                    live.poll = None
-            case events.QuestionResumed(phase) if live.step in live.predictions:
-                live.poll = live.predictions[live.step]
-                live.poll.phase = phase
+                if event.step:
+                    live.predictions[event.step] = live.poll
+            case events.QuestionAdvanced() if live.poll:
+                live.advance_question(live.poll, event)
+            case events.QuestionResumed(step) if step in live.predictions:
+                live.resume_question(event)
             case events.Voted(member_id, choice) if live.poll:
                 live.poll.votes[-1][intern(member_id)] = choice
             case events.Solved(member_id):

@@ -21,8 +21,6 @@ _GROUP_BYTES = 120_000
 # An item that the class has left, and each student's place in it.
 _SUSPENDED_BYTES = 800
 _PLACE_BYTES = 160
-# A lesson's step that the class has left with a prediction.
-_PREDICTION_BYTES = 200
 # A class only holds the digest of a picture.
 PICTURE_BYTES = 200
 
@@ -30,7 +28,9 @@ PICTURE_BYTES = 200
 _MEMBER_BYTES = 700
 _VERSION_BYTES = 400
 _ITEM_BYTES = 500
-_POLL_BYTES = 530
+_POLL_BYTES = 540
+# A prediction notes the steps that have shown it.
+_PREDICTION_BYTES = 300
 _LECTURE_BYTES = 500
 _HAND_IN_BYTES = 300
 _DELIVERY_BYTES = 390
@@ -74,7 +74,7 @@ def added_bytes(state: ClassState, event: Event) -> int:
         case events.ChapterSaved(content=ClassChapter() as chapter):
             return _VERSION_BYTES + size_of(event) + sum(map(_item_bytes, chapter.items))
         case events.QuestionAsked():
-            return _POLL_BYTES + size_of(event)
+            return _POLL_BYTES + size_of(event) + (_PREDICTION_BYTES if event.step else 0)
         case events.QuestionAdvanced(stage=stage):
             return size_of(stage)
         case events.LateWorkCounted(receipts=receipts):
@@ -95,9 +95,7 @@ def live_bytes(lectures: Lectures) -> int:
     activities = [live.activity for live in (lectures.live, *lectures.suspended) if live.activity]
     groups = sum(len(activity.groups) + 1 for activity in activities)
     places = sum(len(live.copies) + len(live.clients) for live in lectures.suspended)
-    predictions = sum(len(live.predictions) for live in (lectures.live, *lectures.suspended))
-    suspended_bytes = _SUSPENDED_BYTES * len(lectures.suspended) + _PLACE_BYTES * places
-    return _GROUP_BYTES * groups + suspended_bytes + _PREDICTION_BYTES * predictions
+    return _GROUP_BYTES * groups + _SUSPENDED_BYTES * len(lectures.suspended) + _PLACE_BYTES * places
 
 
 def _hand_in_bytes(state: ClassState, hand_in: HandedIn) -> int:

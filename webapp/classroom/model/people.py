@@ -38,6 +38,7 @@ class Member(Struct):
         claim: The student who they say they are, until that's confirmed or rejected.
         claim_root: The first student of the chain of claims that they joined with, even if theirs was rejected.
         name_count: How many names they've had, also as merged students.
+        former_names: Their names before they were renamed.
         is_staff: Whether they were removed because they work for the platform's course.
         client: Their latest client in Work together.
         attended: When they came to a live class.
@@ -56,6 +57,7 @@ class Member(Struct):
     skipped_door: bool = False
     was_link_replaced: bool = False
     name_count: int = 1
+    former_names: tuple[str, ...] = ()
     is_named_by_teacher: bool = False
     has_id_from_teacher: bool = False
     is_staff: bool = False
@@ -266,6 +268,7 @@ class People:
         """Set a student's name and ID. Each student that they were merged into gets the ID, too."""
         if name != member.name:
             member.name_count += 1
+            member.former_names += (member.name,)
         member.name = name
         member.student_id = student_id
         while member.merge:

@@ -50,7 +50,8 @@ def without_names(
         word.casefold(): anonymous_name(member.id)
         for member in people.members.values()
         if not member.is_erased
-        for word in _spellings(member.name, member.student_id)
+        for name in (*member.former_names, member.name)
+        for word in _spellings(name, member.student_id)
     }
     # In a line, a hyphen would split a word, and nodetool takes no key that has one.
     line_pseudonyms = {word: pseudonym.replace("-", "_") for word, pseudonym in pseudonyms.items()}

@@ -135,6 +135,48 @@ def test_a_prediction_is_asked_again_if_it_was_canceled_or_had_no_votes(hall: Ha
     assert votes_on_screen(hall) == ("voting", [0, 0, 0, 0])
 
 
+def test_a_canceled_prediction_never_comes_back(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    asks, finds = c.GoToStep("guess"), c.GoToStep("count")
+    hall.teach(LESSON, asks)
+    vote(hall, anna, 0)
+    hall.teach(finds, asks, c.AdvanceQuestion("closed"), c.GoToStep("write"), asks)
+    vote(hall, anna, 1)
+    hall.teach(finds)
+    assert votes_on_screen(hall) == ("running", [0, 1, 0, 0])
+
+
+def test_a_typed_question_closes_and_leaves_the_prediction_as_it_was(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    asks, finds = c.GoToStep("guess"), c.GoToStep("count")
+    hall.teach(LESSON, asks)
+    vote(hall, anna, 1)
+    hall.teach(finds, c.AdvanceQuestion("answered"))
+    for step in (asks, finds):
+        hall.teach(c.AskQuestion(text="Tea?"), step)
+        assert votes_on_screen(hall) == ("answered", [0, 1, 0, 0])
+    assert [poll.phase for poll in hall.state.lectures.polls] == ["answered", "closed", "closed"]
+
+
+def test_a_vote_that_opens_again_loses_removed_students_and_keeps_its_cluster(hall: Hall) -> None:
+    anna, ben = hall.fill(2)
+    asks, finds = c.GoToStep("guess"), c.GoToStep("count")
+    hall.teach(LESSON, asks)
+    vote(hall, anna, 1)
+    vote(hall, ben, 2)
+    hall.teach(finds, c.RemoveMembers((ben.actor,)))
+    assert votes_on_screen(hall) == ("running", [0, 1, 1, 0])
+    hall.teach(asks)
+    assert votes_on_screen(hall) == ("voting", [0, 1, 0, 0])
+
+    # The teacher's page turns the cluster back, too.
+    stage = hall.state.lectures.stage
+    rewound = hall.site.sharing.rewind(stage, "teacher", 0, None, running=False)
+    hall.classes.live_classes.moved(hall.teacher, stage, rewound, is_new=True)
+    hall.teach(finds)
+    assert hall.state.live.poll.voted_at.room == rewound
+
+
 def test_what_if_can_begin_in_the_past_and_waits_there(hall: Hall) -> None:
     hall.teach(LESSON)
     watch(hall, 0.5)

@@ -54,11 +54,11 @@ def test_a_run_can_end_in_the_past(hall: Hall) -> None:
     assert (sent.from_us, hall.site.rooms.row(sent.recording).clock_us) == (0, 1)
 
 
-def test_a_sent_run_has_no_students_name(hall: Hall) -> None:
+def test_a_sent_run_has_no_students_name_not_even_a_former_one(hall: Hall) -> None:
     zelda = hall.join("Zelda")
     hall.teach(SANDBOX)
     hall.site.rooms.submit(hall.state.lectures.stage, zelda.actor, Write("A", "x", "Zelda"))
-    hall.teach(c.SendRun())
+    hall.teach(c.EditMember(zelda.actor, "Bob", ""), c.SendRun())
     _, entries = hall.site.rooms.log(hall.sees(zelda).sent_run.recording)
     commands = "".join(entry.command for entry in entries)
     assert "write" in commands and "Zelda" not in commands
@@ -67,9 +67,25 @@ def test_a_sent_run_has_no_students_name(hall: Hall) -> None:
 def test_no_run_is_sent_while_its_vote_waits(hall: Hall) -> None:
     anna = hall.join("Anna")
     hall.teach(c.GoToItem("replication", 1, "guess"), c.SetWhatIf(True))
-    assert hall.refused(hall.teacher, c.SendRun()) == "predict_first"
+    assert hall.refused(hall.teacher, c.SendRun()) == "vote_is_open"
     hall.teach(c.SetWhatIf(False), c.AdvanceQuestion("running"), c.SendRun())
     assert hall.refused(anna, c.SendRun()) == "teachers_only"
+
+
+def test_a_sent_run_is_withheld_during_a_later_vote(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    hall.teach(SANDBOX, c.SendRun(), c.AskQuestion(Write("A", "x", "fig")))
+    assert hall.sees(anna).sent_run is None
+    hall.teach(c.AdvanceQuestion("running"))
+    assert hall.sees(anna).sent_run
+
+
+def test_a_refusal_leaves_no_recording(hall: Hall, monkeypatch: pytest.MonkeyPatch) -> None:
+    hall.teach(SANDBOX)
+    rooms_before = hall.classes.store.class_room_ids(hall.teacher.class_id)
+    monkeypatch.setattr("webapp.classroom.registry.LOG_MAX", 0)
+    assert hall.refused(hall.teacher, c.SendRun()) == "log_full"
+    assert hall.classes.store.class_room_ids(hall.teacher.class_id) == rooms_before
 
 
 @pytest.mark.server
