@@ -1,3 +1,3 @@
 """The Quorumscope server: pages, sockets, rooms, and their logs."""
 
-__version__ = "3.1.0"
+__version__ = "4.0.0"
