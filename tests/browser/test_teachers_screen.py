@@ -330,9 +330,10 @@ def test_the_class_returns_from_what_if_and_the_sandbox_after_a_reload_and_a_cra
         offers(teacher, "")
         assert digest() == before
 
-        # Going back in the lesson still uses the class's own run.
+        # Going back in the lesson still uses the class's own run, and keeps its votes.
         teacher.keyboard.press("PageUp")
-        offers(teacher, "Run it")
+        offers(teacher, "Next step: OK")
+        expect(projector.locator("#projector-results [data-right] b")).to_have_text("1")
         expect_down("n4", "n5")
 
 

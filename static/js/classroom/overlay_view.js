@@ -122,7 +122,11 @@ export class OverlayView {
 function followSteps(showMe, content, shown, before) {
   const { dialog, player } = showMe;
   const { place = 0, at_us = 0, is_playing = false, view = "stage" } = shown;
-  if (!dialog.open) dialog.show();
+  if (!dialog.open) {
+    dialog.show();
+    // That focuses the first node, whose ring would look like part of the story.
+    if (document.activeElement instanceof SVGElement) document.activeElement.blur();
+  }
   if (!before || showMe.content !== content) showMe.start(content);
   if (player.place !== place) player.go(place);
   /** @type {HTMLElement | null} */ (dialog.querySelector(`.views [value=${view}]:not(:checked)`))?.click();

@@ -11,6 +11,7 @@ import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button } from "./forms.js";
+import { isVoting } from "./poll.js";
 
 /** @param {SentRun} run @param {string} label */
 export const sentRunLink = ({ recording, from_us }, label) =>
@@ -24,7 +25,9 @@ export function offerSending(app, classroom) {
     byId("share-dialog", HTMLDialogElement).close();
     const at_us = app.playhead.isLive ? null : Math.max(0, Math.floor(app.playhead.now()));
     const answer = await classroom.do({ type: "send_run", at_us });
-    if (answer?.accepted) toast(t("sent_run.done"));
+    const { poll, interrupts_vote } = classroom.classView ?? {};
+    const hasOpenVote = interrupts_vote || (poll && isVoting(poll));
+    if (answer?.accepted) toast(t(hasOpenVote ? "sent_run.waits" : "sent_run.done"));
   };
   const action = button(t("sent_run.send"), send, "primary");
   show(html`<h3>${t("sent_run.class")}</h3><p class="soft">${t("sent_run.hint")}</p><p>${action}</p>`, section);

@@ -50,7 +50,8 @@ export function subjectName(subject, phase, isShort) {
     case "slow":
       return t("change.slow", { node: slow[0] ?? "" }, slow.length);
     case "settings":
-      return settings.length === 1 && !isShort ? settingText(phase) : t("change.settings");
+      // Next to a phase called “w = 1, r = 1”, “Other settings” would suggest other quorums.
+      return settings.length > 0 && !isShort ? settingText(phase) : t("change.settings");
     case "clocks":
       return t("change.clocks");
   }

@@ -103,3 +103,9 @@ test("a changed setting keeps its value in its phase's name", async () => {
   const names = timeline.all("phase", Infinity).map(([, phase]) => changeName(phase));
   assert.deepEqual(names, ["w = 3, r = 3", "Distance (ms): 0", "Distance (ms): 5"]);
 });
+
+test("a phase with several changed settings is named after the first", async () => {
+  const realNetwork = { type: "configure", distance_us: 5000, latency: "LNKD-DISK" };
+  const { timeline } = await showRun(20, [settings(), RUN, [10, realNetwork]]);
+  assert.equal(changeName(timeline.all("phase", Infinity).at(-1)[1]), "Distance (ms): 5");
+});

@@ -145,7 +145,6 @@ def in_a_sandbox(hall: Hall) -> Examples:
     yield c.Vote(1, 0), "poll_closed"
     hall.teach(c.AskQuestion(text="Why?"))
     yield c.Vote(1, 4), "unknown_choice"
-    yield c.SendRun(), "vote_is_open"
     yield c.AskQuestion(Read("B", "x")), "not_now"
 
 

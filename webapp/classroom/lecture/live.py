@@ -317,8 +317,6 @@ class LiveClasses:
         live = state.live
         if live.room is None:
             raise Refused("not_now")
-        if state.lectures.has_open_vote:
-            raise Refused("vote_is_open")
         anonymize = partial(without_names, state.people, yield_control=self.rooms.yield_control)
         # The class's log only has room for an ID, so even a short run becomes a recording.
         shared = Sharing(self.rooms, link_max=0, anonymize=anonymize).share(live.room, at_us)

@@ -415,9 +415,9 @@ class ShowRun(_ClassCommand, frozen=True):
 class SendRun(_ClassCommand, frozen=True):
     """Send the class a recording of its cluster, up to `at_us` or now. It has no student's name.
 
-    Students get its link immediately, and in the lecture's summary.
+    Students get its link whenever no vote is open, also in the lecture's summary.
 
-    Refusals: ``not_live``, ``not_now``, ``vote_is_open``.
+    Refusals: ``not_live``, ``not_now``.
     """
 
     at_us: _Moment | None = None

@@ -64,11 +64,14 @@ def test_a_sent_run_has_no_students_name_not_even_a_former_one(hall: Hall) -> No
     assert "write" in commands and "Zelda" not in commands
 
 
-def test_no_run_is_sent_while_its_vote_waits(hall: Hall) -> None:
+def test_a_run_that_is_sent_during_a_vote_arrives_after_it(hall: Hall) -> None:
     anna = hall.join("Anna")
-    hall.teach(c.GoToItem("replication", 1, "guess"), c.SetWhatIf(True))
-    assert hall.refused(hall.teacher, c.SendRun()) == "vote_is_open"
-    hall.teach(c.SetWhatIf(False), c.AdvanceQuestion("running"), c.SendRun())
+    hall.teach(c.GoToItem("replication", 1, "guess"))
+    for command in (c.SetWhatIf(True), c.SendRun(), c.SetWhatIf(False)):
+        hall.teach(command)
+        assert hall.sees(anna).sent_run is None
+    hall.teach(c.AdvanceQuestion("running"))
+    assert hall.sees(anna).sent_run
     assert hall.refused(anna, c.SendRun()) == "teachers_only"
 
 
@@ -94,6 +97,8 @@ def test_a_student_who_never_voted_finds_the_run_after_the_lecture(server: Serve
     known.go_live()
     ada = known.join("Ada")
     known.do("send_run")
+    known.do("ask_question", text="Tea?")
+    assert known.ask("GET", "lectures/1/answers", token=ada)["sent_runs"] == []
     known.do("end_live")
     (sent,) = known.ask("GET", "lectures/1/answers", token=ada)["sent_runs"]
     assert known.ask("GET", "lectures/1")["sent_runs"] == [sent]
