@@ -19,7 +19,7 @@ import quorumscope.lab
 from engine.model.changes import OperationState
 from tests.support.classroom import Class, Person, call, new_class
 from tests.support.server import Server
-from tests.support.stability import KEEP_ALL, VERSION_2, VERSION_3, create_database, lines, samples
+from tests.support.stability import KEEP_ALL, VERSION_2, VERSION_3, VERSION_4, create_database, lines, samples
 from tools import reference
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.classroom.model.chapters import BUILT_IN
@@ -172,6 +172,24 @@ def test_a_copied_class_keeps_its_late_work_its_code_and_its_replaced_links(tmp_
         (exercise,) = (key for key in site["receipts"] if key.startswith("exercise-"))
         code = known.call("GET", f"assignments/c1/{exercise}", token=site["students"]["Anna"])
         assert "self.values = self.disk" in code.text
+
+
+@pytest.mark.server
+def test_a_lecture_keeps_its_votes_and_its_sent_run_and_an_assignment_its_opening_date(tmp_path: Path) -> None:
+    """The teacher paged back so that Ben could vote, and sent a What if? without n3. Chapter 2 opens in 2100."""
+    create_database(tmp_path, VERSION_4)
+    site = json.loads((VERSION_4 / "site.json").read_bytes())
+    with Server(tmp_path, **KEEP_ALL) as server, Person(server) as visitor:
+        known = Class(server, site["class"], site["code"], site["token"])
+        assert known.call("GET", "results.csv").content == (VERSION_4 / "results.csv").read_bytes()
+        (question,) = known.ask("GET", "lectures/1")["questions"]
+        assert (question["tally"]["counts"], question["has_replay"]) == ([1, 1, 0, 0], True)
+
+        ada = site["students"]["Ada"]
+        assert known.ask("GET", "assignments", token=ada)["assignments"] == []
+        (sent,) = known.ask("GET", "lectures/1/answers", token=ada)["sent_runs"]
+        visitor.enter("copy", room=sent["recording"])
+        assert visitor.world()["node", "n3"]["status"] == "down"
 
 
 def points_by_item(by_chapter: dict[str, dict[str, Any]]) -> dict[str, int]:

@@ -17,6 +17,7 @@ from tests.support.services import Postgres
 SAMPLES = ROOT / "tests" / "stability"
 VERSION_2 = SAMPLES / "version_2.0.0"
 VERSION_3 = SAMPLES / "version_3.0.0"
+VERSION_4 = SAMPLES / "version_4.0.0"
 
 # A site in the middle of a term, and its IDs and tokens. tests/stability/test_term.py tells its story.
 TERM = VERSION_2 / "term"
