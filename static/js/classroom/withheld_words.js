@@ -49,8 +49,11 @@ export class WithheldWords {
 
 /** Replace placeholders with their text. Some are in figures that have moved to the stage. @param {readonly string[]} pieces */
 function fillIn(pieces) {
-  const comments = document.createNodeIterator(document.body, NodeFilter.SHOW_COMMENT);
-  for (let node = comments.nextNode(); node instanceof Comment; node = comments.nextNode()) {
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_COMMENT);
+  // Replacing a comment would end the walk.
+  const comments = [];
+  while (walker.nextNode()) comments.push(/** @type {Comment} */ (walker.currentNode));
+  for (const node of comments) {
     const piece = pieces[Number(node.data.match(PLACEHOLDER)?.[1])];
     if (piece) node.replaceWith(piece);
   }

@@ -1,6 +1,7 @@
 /** What the page says about a run: operations, their quorums, the verdict, the log, and tables. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { useProtocols } from "../../../static/js/lib/protocols.js";
 import { sceneAt } from "../../../static/js/model/scene.js";
 import { openPage, runAt, textOf, until } from "../../support/page/page.js";
 
@@ -395,6 +396,8 @@ test("a read that went back isn't called stale (long)", async () => {
   ]);
   const { timeline } = busy.app;
   await until(() => timeline.from_us === 0);
+  // The page has its own copy of each module.
+  useProtocols(busy.app.boot.protocols);
   const countsStale = (at_us) => sceneAt(timeline, at_us, "x").phase.reads.stale > 0;
   assert.ok(
     timeline
