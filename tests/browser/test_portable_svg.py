@@ -34,6 +34,8 @@ KEEP_DRAWINGS = """() => new MutationObserver((changes) => {
 SHOW_DRAWING = """() => {
   document.querySelector("#share-dialog").close();
   Object.assign(drawing.style, { left: 0, zIndex: 1000, background: "var(--surface)" });
+  // A picture leaves out the cards that only have buttons.
+  for (const card of drawing.querySelectorAll(".client.folded")) card.remove();
   document.body.append(drawing);
 }"""
 HIDE_DRAWING = """() => {
