@@ -393,7 +393,7 @@ class LiveClasses:
         step_events: list[Event] = [events.StepChanged(step.id), ModeChanged(mode)]
 
         earlier = live.prediction_in(step.id)
-        if earlier and mode == "watch" and _is_worth_resuming(earlier, step, experiment.steps):
+        if earlier and mode == "watch" and _is_worth_resuming(earlier, experiment.steps):
             return [*step_events, *_resuming_events(earlier, step, live.poll)]
         if step.kind == "predict":
             return [*step_events, _prediction_event(step)]
@@ -726,10 +726,8 @@ def _prediction_event(step: LessonStep) -> QuestionAsked:
     return QuestionAsked((*step.choices, UNSURE), step=step.id, right=right)
 
 
-def _is_worth_resuming(poll: Poll, step: LessonStep, steps: Sequence[LessonStep]) -> bool:
+def _is_worth_resuming(poll: Poll, steps: Sequence[LessonStep]) -> bool:
     """Return True if a prediction has votes, and is unchanged in the lesson. A rehearsal has no votes."""
-    if step.kind == "predict" and poll.asked.step != step.id:
-        return False
     asked = structs.replace(poll.asked, stage=None)
     return any(poll.votes) and asked in map(_prediction_event, steps)
 

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
+from msgspec import structs
 
 from engine.model.changes import NodeState
 from engine.model.commands import Configure, Crash, Gossip, Read, Restart, Traffic, Write
@@ -144,6 +145,24 @@ def test_a_canceled_prediction_never_comes_back(hall: Hall) -> None:
     vote(hall, anna, 1)
     hall.teach(finds)
     assert votes_on_screen(hall) == ("running", [0, 1, 0, 0])
+
+
+def test_a_prediction_that_an_upgrade_has_changed_is_asked_again(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    hall.teach(LESSON, c.GoToStep("guess"))
+    vote(hall, anna, 0)
+    poll = hall.state.live.poll
+    poll.asked = structs.replace(poll.asked, choices=poll.asked.choices[::-1])
+    hall.teach(c.GoToStep("write"), c.GoToStep("guess"))
+    assert votes_on_screen(hall) == ("voting", [0, 0, 0, 0])
+
+
+def test_a_puzzle_has_no_room_for_earlier_votes(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    hall.teach(LESSON, c.GoToStep("guess"))
+    vote(hall, anna, 0)
+    hall.teach(c.GoToStep("puzzle"), c.AdvanceQuestion("answered"), c.GoToStep("write"), c.GoToStep("puzzle"))
+    assert votes_on_screen(hall) is None
 
 
 def test_a_typed_question_closes_and_leaves_the_prediction_as_it_was(hall: Hall) -> None:
