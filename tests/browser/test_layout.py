@@ -399,6 +399,8 @@ def test_a_sandbox_that_runs(visitor: Visitor, name: str) -> None:
     for command in ({"type": "crash", "node": "n1"}, {"type": "traffic", "pace": "fast"}, {"type": "restart_all"}):
         run_for(page, beats=2)
         send(command)
+    # In a narrow strip, the bar of a shorter fast-forward has no width.
+    run_for(page, beats=8)
     send({"type": "traffic", "pace": "steady"})
     run_for(page, beats=2)
     expect(page.locator(".strip .segment").first).to_be_attached()
@@ -450,6 +452,8 @@ def test_a_figure_of_the_essay(visitor: Visitor, name: str) -> None:
     page.emulate_media(reduced_motion="no-preference")
     selector = f"[data-figure={name}]"
     figure = page.locator(selector)
+    # Until then, the sections above it still change their height.
+    page.wait_for_selector("#promise.loaded")
     figure.scroll_into_view_if_needed()
     figure.locator(".node").first.wait_for()
     figure.evaluate(STOP_CLOCK)

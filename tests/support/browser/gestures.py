@@ -26,6 +26,7 @@ from engine.model.commands import (
     Write,
 )
 from tests.support.browser.pages import reveal, reveal_setting
+from webapp.i18n.catalog import Language
 
 # Count the commands that the server has accepted from this page.
 WATCH = """() => {
@@ -230,7 +231,8 @@ def _arrows(slider: Locator, value: float) -> None:
 class Gestures:
     """Give commands by hand. This fails if the page doesn't offer them."""
 
-    def __init__(self, page: Page, device: InputDevice) -> None:
+    def __init__(self, page: Page, device: InputDevice, language: Language) -> None:
+        self.language = language
         self.page = page
         self.device = device
         # Nodes that took an operation in place of the script's, where learners can't choose the node.
@@ -310,7 +312,8 @@ class Gestures:
         name = "read-one" if command.asks_one else command.kind
         button = self.page.locator(f"#stage .stage-actions[data-client={command.client}] [data-do={name}]")
         has_key = self.page.evaluate("quorumscope.key") == command.key
-        if has_key and button.count() and (command.value or "") in button.inner_text():
+        shown_value = self.language.words.get(f"sample.{command.value}", command.value or "")
+        if has_key and button.count() and shown_value in button.inner_text():
             self.device.press(button)
             return
         # A lesson may keep a client's card closed. Then only the shortcut makes a read that the step doesn't offer.

@@ -122,7 +122,7 @@ class Learner:
 
     def ready(self) -> None:
         ready(self.page)
-        self.gestures = Gestures(self.page, self.device)
+        self.gestures = Gestures(self.page, self.device, self.language)
 
     # State
 
