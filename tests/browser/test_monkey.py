@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, BrowserContext
 from tests.fuzz.monkey import SANDBOX_PATHS
 from tests.support.browser.monkey import Monkey
 from tests.support.browser.pages import DESKTOP, live
+from tests.support.classroom import new_class
 from tests.support.server import UNLIMITED, Server, StartServer
 
 pytestmark = [pytest.mark.browser, pytest.mark.release("monkey")]
@@ -28,6 +29,18 @@ def test_the_monkey_accepts_a_fix_in_a_databases_own_words(
     live(page)
     fixes = "n_val = 3, read_repair = 'BLOCKING', replication_factor = 3, tombstone_gc = {'mode': 'repair'}"
     page.evaluate(shows(fixes))
+    monkey.run(1)
+
+
+def test_the_monkey_expects_no_connection_on_a_lectures_summary(
+    browser: Browser, contexts: list[BrowserContext], server: Server
+) -> None:
+    known = new_class(server)
+    known.do("go_to_item", chapter="replication", place=1, step="guess")
+    monkey = Monkey(browser, contexts, server, seed=0)
+    monkey.stuck_after_s = 4
+    page = monkey.visit("teacher", f"teach/{known.id}/lectures/1#teacher={known.token}", "/lectures/", DESKTOP)
+    page.wait_for_selector(".stage")
     monkey.run(1)
 
 

@@ -101,6 +101,9 @@ def test_the_stage_shows_what_the_caption_says(seeds: range) -> None:
         pytest.param("11737590807 1", id="a retry already has its answers"),
         pytest.param("2018297120 2", id="a delete is next to a compare-and-set of another key"),
         pytest.param("3705013723 1", id="the retry of a discarded write has succeeded"),
+        pytest.param("8332196565 1", id="a leader's own copy counts last"),
+        pytest.param("8332196590 1", id="a node keeps a value that looks like the late one"),
+        pytest.param("8332196591 1", id="a resent write has no room for its client"),
     ],
 )
 def test_a_caption_is_true_when(runs: str) -> None:
@@ -134,6 +137,17 @@ def test_the_picture_of_gossip_agrees_with_the_run(seeds: range) -> None:
     run_node([GOSSIP], {"GOSSIP_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
+@pytest.mark.parametrize(
+    "runs",
+    [
+        pytest.param("4166098275 1", id="a node keeps its value against a write with the same version"),
+        pytest.param("4166098278 1", id="an answer from before a wipe arrives with one of the catch-up"),
+    ],
+)
+def test_the_picture_of_gossip_is_true_when(runs: str) -> None:
+    run_node([GOSSIP], {"GOSSIP_SEEDS": runs})
+
+
 @pytest.mark.slow
 # Short lines without room for their labels, and a timer that's due at the moment of a restart.
 @pytest.mark.parametrize("runs", ["7396779541 1,7396779561 1", "880052 1"])
@@ -152,6 +166,10 @@ def test_the_strip_and_its_caption_agree_with_the_second_judge(seeds: range) -> 
 @pytest.mark.parametrize("seed", [7559, 7832, 7897, 9455])
 def test_strips_that_were_once_wrong(seed: int) -> None:
     run_node([STRIP], {"STRIP_SEEDS": f"{seed} 1"})
+
+
+def test_a_mark_may_give_way_to_a_bar_at_the_strips_left_end() -> None:
+    run_node([STRIP], {"STRIP_SEEDS": "8332196529 1"})
 
 
 def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:

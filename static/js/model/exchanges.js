@@ -230,7 +230,9 @@ class Exchanges {
   /** Return the exchange whose last message this one answers. @param {Flight} flight */
   answeredBy({ from_us, versions: [{ fields: answer, order }] }) {
     const question = this.handled(answer.target, answer.source, ANSWERS[answer.type], from_us).find((flight) => {
-      const { type, count, requested } = messageOf(flight);
+      const { type, count, requested, cause } = messageOf(flight);
+      // A node that has restarted ignores the answers to its earlier calls, which can arrive with those of its catch-up.
+      if (!isRefusal(answer) && cause !== answer.cause) return false;
       const turn = /** @type {EntityVersion} */ (turnOf(this.timeline, flight));
       const isFinal = (type === "gossip_delta" && !requested) || (type === "merkle_differs" && !count);
       const isOpen = !isFinal && this.byMessage.get(flight.id)?.flights.at(-1) === flight;

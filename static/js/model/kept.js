@@ -36,12 +36,15 @@ export function keptAt(shown, { operation, line }, toValue) {
     if (!kept?.loser || kept.key !== scene.key || from_us < since_us) continue;
     const record = scene.nodes.find(({ id }) => id === node)?.record;
     if (!record || !kept.winners.every(({ write }) => writesIn(record).includes(write))) continue;
-    byNode.set(node, {
+    const view = {
       node,
       winners: winnersOf(kept, toValue),
       loser: toValue(kept.loser.value, kept.loser.version),
       operations: [asking, ...kept.winners.map(({ write }) => write)],
-    });
+    };
+    // If both look the same, “plum beats plum” would explain nothing.
+    const { version, older } = rivalNames(view);
+    if (version !== older) byNode.set(node, view);
   }
   return [...byNode.values()];
 }

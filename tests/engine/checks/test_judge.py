@@ -173,7 +173,14 @@ def test_every_way_to_ask_agrees_in_random_runs() -> None:
     assert [problem for seed in range(12) for problem in compare(seed)] == []
 
 
-@pytest.mark.parametrize("seed", [185252036, 185252298], ids=["a version repeats", "a wiped delete after a purged one"])
+@pytest.mark.parametrize(
+    "seed",
+    [
+        pytest.param(185252036, id="a version repeats"),
+        pytest.param(185252298, id="a wiped delete after a purged one"),
+        pytest.param(416609930, id="a failed write that has expired outranks a later one"),
+    ],
+)
 def test_the_second_judge_leaves_open_what_the_disks_do_not_show(seed: int) -> None:
     assert compare(seed) == []
 

@@ -92,7 +92,9 @@ def _broken_by_disks(key: Key, now: int, *, has_vectors: bool, has_leader: bool)
     purged = [(tombstone,) for node, disk in key.disks.items() if node.startswith(PURGED) for tombstone in disk]
     for write in acknowledged:
         was_deleted = any(tombstone >= write.versions for tombstone in purged)
-        if write.value != value and sessions.is_older(read, write, calls):
+        # An empty answer could be any expired write. But one that has this version can only be its author's.
+        was_known = any(call.versions == (version,) and call.end < write.start for call in calls)
+        if write.value != value and (was_known or sessions.is_older(read, write, calls)):
             yield OPEN if was_deleted else "no_lost_writes"
 
 

@@ -91,8 +91,8 @@
 
   /** Return why the page doesn't reach its room, or "" if it does. */
   async function connectionFault() {
-    // The questions of an assignment also have a stage, but no room.
-    if (!document.querySelector(".stage") || location.pathname.includes("/questions/")) return "";
+    // An assignment's questions and a lecture's summary also have a stage, but no room.
+    if (!document.querySelector(".stage") || /\/(questions|lectures)\//.test(location.pathname)) return "";
     const { connection, joined, classroom } = window.quorumscope ?? {};
     if (!connection?.socket.connected) return "it doesn't connect";
     // The server answers in order, so it has then also answered the press.

@@ -143,9 +143,9 @@ class Evidence {
     this.hub = this.coordinators.find(({ id, client }) => id === this.via && client === this.card.id);
   }
 
-  /** The caption of a change that's resent may have no room for its client. Then it's one that waits for the sender. */
+  /** The caption of a write that's resent may have no room for its client. Then it's one that waits for the sender. */
   cardOfSender(caption) {
-    const [, sender, value] = caption.match(/^(n\d+) sends ([+-]\d+) .* sent more than once/) ?? [];
+    const [, sender, value] = caption.match(/^(n\d+) sends (\S+) .* (?:sent more than once|resends)/) ?? [];
     return this.cards.find((card) => card.outcome === "pending" && sender in card.sockets && card.values[0] === value);
   }
 
@@ -289,7 +289,7 @@ const needs = ({ needed = "1" }, seen) =>
 /** Whether a leader counts its own copy. A column that only has room for a sum tells that to screen readers. */
 const countsItself = (seen) =>
   seen.sockets("counted").includes(seen.via) ||
-  seen.node(seen.via).text.includes(`for ${seen.card.name} with answers from ${seen.via}`);
+  new RegExp(`for ${seen.card.name} with answers from (n\\d+,? (and )?)*${seen.via}\\b`).test(seen.node(seen.via).text);
 /** Whether a node has a hint with this value. If a tombstone has no room for its version, the node's name has it. */
 function hasHint({ hints, text }, value) {
   const aboutHints = text.slice(text.indexOf("hint"));

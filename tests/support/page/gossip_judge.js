@@ -112,6 +112,14 @@ export class Truth {
     return this.states[state ?? 0].lacks.includes(other);
   }
 
+  /** Whether a node stores one value, although a client's write has brought it another. */
+  hasKept(node, name, rival) {
+    const isRival = ({ kind, fields }) =>
+      kind === "message" && fields?.target === node && fields.fate === "delivered" && fields.value === rival;
+    const hasGotRival = this.steps.slice(0, this.step + 1).some(({ changes }) => changes.some(isRival));
+    return hasGotRival && this.names(name, this.now.stored[node]);
+  }
+
   isBehind(node) {
     return this.nodes.some((other) => this.lacks(this.now.stored[node], this.now.stored[other]));
   }
@@ -316,7 +324,7 @@ export class Judge {
       };
       const claims = {
         "(got it )?from N": (source) => truth.sourceOf(node)?.source === source,
-        "V (beats|>) V": (name, older) => offers.some(beats(name, older)),
+        "V (beats|>) V": (name, older) => offers.some(beats(name, older)) || truth.hasKept(node, name, older),
         "(tells|to) N": (other) => offers.some(({ target }) => target === other),
         "asks all": () => calls.some(({ isCatchUp }) => isCatchUp),
         "(asks|calls) NS": (peers) => are(peers, distinct(calls.map(({ target }) => target))),

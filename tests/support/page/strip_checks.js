@@ -6,6 +6,8 @@ const WORDS = { ok: "OK", stale: "stale", fail: "failed", unknown: "unknown" };
 const RESULTS = Object.keys(WORDS);
 /** The widest that a mark gets for its sign. */
 const SIGN = 14;
+/** A mark keeps this distance to the bar that follows it. */
+const BAR_GAP = 1;
 
 const serialOf = ({ id }) => Number(id.replace(/\D/g, ""));
 const inTimeOrder = (parts) => parts.toSorted((a, b) => a.from_us - b.from_us || serialOf(a) - serialOf(b));
@@ -44,14 +46,14 @@ function* markProblems(svg, marks, { left, xOf, width }) {
     const group = drawn.get(id);
     drawn.delete(id);
     if (!group) {
-      if (xOf(from_us) > left + SIGN) yield `A mark is missing: ${id}`;
+      if (xOf(from_us) > left + SIGN + BAR_GAP) yield `A mark is missing: ${id}`;
       continue;
     }
     const [x, y, length] = ["x", "y", "width"].map((name) => numberOf(group.querySelector("rect"), name));
     if (!group.classList.contains(result ?? "pending")) yield `A mark has the wrong result: ${id}`;
     if (Boolean(group.querySelector("path")) !== Boolean(result)) yield `A mark has the wrong sign: ${id}`;
     if (y > readsTop !== is_read) yield `A mark is in the wrong row: ${id}`;
-    const beginsRight = Math.abs(x - Math.max(left, xOf(from_us))) <= SIGN + 1.1;
+    const beginsRight = Math.abs(x - Math.max(left, xOf(from_us))) <= SIGN + BAR_GAP + 0.1;
     const endsRight = x + length <= Math.max(xOf(to_us), x + SIGN) + 0.2;
     if (!beginsRight || !endsRight || x + length > width + 0.2) yield `A mark is in the wrong place: ${id}`;
   }
