@@ -32,14 +32,15 @@ def test_the_monkey_accepts_a_fix_in_a_databases_own_words(
     monkey.run(1)
 
 
-def test_the_monkey_expects_no_connection_on_a_lectures_summary(
-    browser: Browser, contexts: list[BrowserContext], server: Server
+@pytest.mark.parametrize("path", ["lectures/1", "lessons/five-masters"])
+def test_the_monkey_expects_no_connection_from_a_still(
+    browser: Browser, contexts: list[BrowserContext], server: Server, path: str
 ) -> None:
     known = new_class(server)
     known.do("go_to_item", chapter="replication", place=1, step="guess")
     monkey = Monkey(browser, contexts, server, seed=0)
     monkey.stuck_after_s = 4
-    page = monkey.visit("teacher", f"teach/{known.id}/lectures/1#teacher={known.token}", "/lectures/", DESKTOP)
+    page = monkey.visit("teacher", f"teach/{known.id}/{path}#teacher={known.token}", path, DESKTOP)
     page.wait_for_selector(".stage")
     monkey.run(1)
 

@@ -10,8 +10,9 @@ from tests.fuzz.truth import findings_of, shown_of
 from tests.fuzz.truth_runs import TeacherRun
 
 # After the first three, a cut meets data that moves, and a repair brings two siblings. In the next two, a node stores
-# something without a message. The last one wipes the only tombstone of a key that never had a value.
-SAMPLE = (0, 1, 2, 5140, 5192, 100_584, 100_856, 200_973)
+# something without a message. Then a wipe takes the only tombstone of a key that never had a value, and a leaving node
+# makes a sloppy quorum large enough to overlap.
+SAMPLE = (0, 1, 2, 5140, 5192, 100_584, 100_856, 200_973, 416_610_144)
 
 
 @cache

@@ -20,7 +20,7 @@ from typing import Any, NamedTuple, TypeAlias
 import msgspec
 
 from engine.cluster import has_siblings
-from engine.model.changes import OperationState, PartitionState
+from engine.model.changes import ClusterState, OperationState, PartitionState
 from engine.model.commands import Read, Write
 from engine.model.operations import TOMBSTONE
 from engine.model.values import Record
@@ -231,8 +231,15 @@ def judge_promises(facts: KeyFacts, stage: Shown) -> Claims:
         yield "caption: a side is too small", not can_write(facts, small[1])
     if re.search("some (node|replica) always does", caption):
         sizes = re.search(r"With (\d+) \+ (\d+) out of", caption)
-        total = int(sizes[1]) + int(sizes[2]) if sizes else facts.settings.w + facts.settings.r
+        total = int(sizes[1]) + int(sizes[2]) if sizes else _least_total(facts.settings, caption)
         yield "caption: quorums always overlap", not facts.settings.sloppy or total > facts.settings.nodes
+
+
+def _least_total(settings: ClusterState, caption: str) -> int:
+    """Return the least that two quorums add up to. While a node leaves, a write waits for more than w."""
+    in_both = re.search(r"((?:n\d+(?:, and |, | and )?)+) acknowledged .* and replied to the read", caption)
+    shared_count = len(re.findall(r"n\d+", in_both[1])) if in_both else 0
+    return max(settings.w, shared_count) + max(settings.r, shared_count)
 
 
 def judge_cut(facts: KeyFacts, stage: Shown) -> Claims:
@@ -282,7 +289,11 @@ def judge_panel(moment: Moment, panel: Shown, captions: Collection[str]) -> Clai
         can_miss = settings.sloppy and settings.w + settings.r <= settings.nodes
         yield "panel: a large sum names sloppy quorums", ("Sloppy" in panel["sum"]) == can_miss
     if "Sloppy" in panel["sum"] and isinstance(moment.log[-1], Read):
-        overlaps = [caption for caption in captions if "the quorums overlap" in caption]
+        overlaps = [
+            caption
+            for caption in captions
+            if "the quorums overlap" in caption and _least_total(settings, caption) <= settings.nodes
+        ]
         yield "panel: the caption agrees with the sum", all("this time" in caption for caption in overlaps)
 
     keys = [KeyFacts(moment, key) for key in moment.keys]

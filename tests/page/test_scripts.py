@@ -104,6 +104,7 @@ def test_the_stage_shows_what_the_caption_says(seeds: range) -> None:
         pytest.param("8332196565 1", id="a leader's own copy counts last"),
         pytest.param("8332196590 1", id="a node keeps a value that looks like the late one"),
         pytest.param("8332196591 1", id="a resent write has no room for its client"),
+        pytest.param("8332196692 1", id="a leader counts for two quorums"),
     ],
 )
 def test_a_caption_is_true_when(runs: str) -> None:
@@ -142,6 +143,7 @@ def test_the_picture_of_gossip_agrees_with_the_run(seeds: range) -> None:
     [
         pytest.param("4166098275 1", id="a node keeps its value against a write with the same version"),
         pytest.param("4166098278 1", id="an answer from before a wipe arrives with one of the catch-up"),
+        pytest.param("4166098293 1", id="a page joins during a catch-up"),
     ],
 )
 def test_the_picture_of_gossip_is_true_when(runs: str) -> None:

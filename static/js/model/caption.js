@@ -436,7 +436,9 @@ function waitingCode(picture, operation, isLeaderCopying) {
   if (!showsCount(picture, operation) || hasEnough) return "caption.waits";
   if (!by)
     return phase === "read" && hasSiblings(picture.cluster) ? "caption.collect.detail" : `caption.${phase}.detail`;
-  if (isLeaderCopying && counted.includes(by)) return "caption.copies.detail";
+  // While a node joins, some answers are for another quorum, and the leader's foot doesn't say which.
+  const namesAnswers = counted.length <= operation.have;
+  if (isLeaderCopying && counted.includes(by) && namesAnswers) return "caption.copies.detail";
   return level && phase !== "ask" ? `caption.level.${scopeOf(operation)}` : "caption.coordinates";
 }
 

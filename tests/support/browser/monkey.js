@@ -89,10 +89,12 @@
     );
   }
 
+  /** An assignment's questions, a lecture's summary, and a lesson's preparation have a stage, but no room. */
+  const WITHOUT_ROOM = /\/(questions|lectures|teach\/[^/]+\/lessons)\//;
+
   /** Return why the page doesn't reach its room, or "" if it does. */
   async function connectionFault() {
-    // An assignment's questions and a lecture's summary also have a stage, but no room.
-    if (!document.querySelector(".stage") || /\/(questions|lectures)\//.test(location.pathname)) return "";
+    if (!document.querySelector(".stage") || WITHOUT_ROOM.test(location.pathname)) return "";
     const { connection, joined, classroom } = window.quorumscope ?? {};
     if (!connection?.socket.connected) return "it doesn't connect";
     // The server answers in order, so it has then also answered the press.

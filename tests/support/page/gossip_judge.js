@@ -435,7 +435,8 @@ export class Judge {
     const caughtUp = (text) => isBetween(text, targets(sources.filter(inRound)), targets(sources.filter(isRecent)));
     const isCutOff = (node) =>
       truth.chains.some((chain) => truth.receiversOf(chain).includes(node) && chain.at(-1).faults?.includes("cut"));
-    const due = this.isComplete && truth.isRoundDue ? truth.news.filter(inRound) : [];
+    const knowsRound = this.isComplete && truth.isRoundDue;
+    const due = knowsRound ? truth.news.filter(inRound) : [];
     const brought = (text) => isBetween(text, targets(due), targets(truth.news.filter(isRecent)));
     const changedNothing = !targets(truth.news.filter(inRound)).length && !truth.isRunning;
     const isCatchUp = truth.calls.length > 0 && truth.calls.every((call) => call.isCatchUp);
@@ -451,7 +452,7 @@ export class Judge {
         this.isNumber(number) && +count === fresh.length && +total === replicas.length && isNewest(name),
       "After round C, all C nodes have V": (number, count, name) =>
         this.isNumber(number) && +count === fresh.length && !behind.length && isNewest(name),
-      "Gossip brought NS newer records": (nodes) => brought(nodes) && !(truth.isRoundDue && haveOnlyCaughtUp(nodes)),
+      "Gossip brought NS newer records": (nodes) => brought(nodes) && !(knowsRound && haveOnlyCaughtUp(nodes)),
       "NS (is|are) back, and (has|have) pulled newer records": (nodes) => brought(nodes) && isCatchUp,
       "This gossip round changed nothing": () => changedNothing && !(truth.isRoundDue && isCatchUp),
       "The catch-up after the restart found nothing new": () => changedNothing && isCatchUp,
