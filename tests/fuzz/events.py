@@ -75,7 +75,10 @@ STORED = {
 
 @dataclass
 class Attendee:
-    """A connection. ``role`` is the one that it has entered the class with, and ``world`` what its frames say."""
+    """A connection. ``role`` is the one that it has entered the class with, and ``world`` what its frames say.
+
+    ``summed_up_us`` is the time of the latest summary of a fast-forward since its keyframe.
+    """
 
     name: str
     client: SocketIOTestClient
@@ -84,6 +87,7 @@ class Attendee:
     role: str = ""
     frame: dict[str, Any] = field(default_factory=dict)
     world: dict[Entity, dict[str, Any]] = field(default_factory=dict)
+    summed_up_us: int = -1
 
 
 @dataclass
@@ -291,11 +295,14 @@ class EventFuzz:
         last = attendee.frame
         if frame["is_keyframe"]:
             attendee.world = {}
+            attendee.summed_up_us = -1
         else:
             expected = last["room"], last["epoch"], last["number"] + 1
             _expect((frame["room"], frame["epoch"], frame["number"]) == expected, "frames have no gap")
             _expect(frame["now_us"] >= last["now_us"], "a room's time never goes back")
         attendee.frame = frame
+        if frame["is_summary"]:
+            attendee.summed_up_us = frame["now_us"]
         for change in frame["changes"]:
             apply_change(attendee.world, change)
 
@@ -433,7 +440,8 @@ class EventFuzz:
         self._receive()
         present: dict[Entity, dict[str, Any]] = {}
         for change in keyframe["changes"]:
-            apply_change(present, change)
+            if not _was_left_out(change, attendee):
+                apply_change(present, change)
         is_fast = present.get(("traffic", "traffic"), {}).get("pace") == "fast" and keyframe["pace"]["running"]
         if is_fast and attendee.frame["is_summary"]:
             # A class sees requests and copies once per second. They must add up again when the fast-forward ends.
@@ -457,6 +465,14 @@ def _stands_for(logged: RoomCommand, requested: object) -> bool:
     if isinstance(command, Traffic) and isinstance(logged, Traffic):
         command = msgspec.structs.replace(command, reason=None, shared_beat_us=logged.shared_beat_us)
     return bool(logged == command)
+
+
+def _was_left_out(change: dict[str, Any], attendee: Attendee) -> bool:
+    """Return True if a change is about an operation that began and ended within a summary, which omits most of them."""
+    is_of_operation = change["kind"] in ("operation", "coordination", "read_report", "stale_read")
+    is_unseen = (change["kind"], change["id"]) not in attendee.world
+    has_ended = is_of_operation and change["fields"].get("outcome") != "pending"
+    return has_ended and is_unseen and change["at_us"] <= attendee.summed_up_us
 
 
 def _leaves(value: object, path: str = "state") -> Iterator[tuple[str, object]]:

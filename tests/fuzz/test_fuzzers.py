@@ -30,6 +30,10 @@ def test_elections_finds_a_voter_that_only_compares_lengths(monkeypatch: pytest.
     assert any(map(simulations.elections, range(300)))
 
 
+def test_events_lets_a_class_miss_the_operations_of_a_fast_forward() -> None:
+    assert events(416609900) == []
+
+
 def test_a_seed_gives_the_same_events_and_answers_again() -> None:
     def sent(seed: int) -> list[str]:
         with event_fuzz(seed) as fuzz:
