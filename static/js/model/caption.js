@@ -606,6 +606,8 @@ function describeFailure(picture, operation, suggests) {
     return { code, sentences: [reasonSentence(state.code), mayStillApply && t("caption.paxos.open")] };
   }
   if (operation.isConfirmed) return { code: "caption.fails", sentences: [t("caption.unconfirmed", facts)] };
+  // A retry that arrives after the client has given up can still reach its quorum.
+  if (operation.decision === "ok") return { code: "caption.fails", sentences: [reasonSentence(state.code)] };
   return describeMissingQuorum(picture, operation);
 }
 

@@ -16,8 +16,9 @@ from engine.checks.judge import verdict_of
 from engine.cluster import first_settings, has_siblings
 from engine.counterexamples.claim import breach
 from engine.counterexamples.fault_plan import Replay
-from engine.model.changes import Change, RecordState
+from engine.model.changes import Change, OperationState, RecordState
 from engine.model.guarantees import SearchableGuarantee
+from engine.model.operations import writes
 from tests.engine.properties.card import checked
 from tests.engine.properties.guarantees import calls_with_versions
 from tests.engine.properties.verdicts import small_run
@@ -141,8 +142,15 @@ def _opinions_on_disks(run: ObservedRun, has_vectors: bool, has_leader: bool) ->
     changes = list(_with_further_disks(run.changes))
     ever: set[str] = set()
     latest: set[str] = set()
-    for now in sorted({change.at_us for change in changes}):
-        keys = observe(change for change in changes if change.at_us <= now).values()
+    for count, change in enumerate(changes, start=1):
+        now = change.at_us
+        ends_moment = count == len(changes) or changes[count].at_us > now
+        # A write can be lost when it gets its OK, and be replaced in the same moment.
+        state = change.fields
+        is_ok_write = isinstance(state, OperationState) and state.outcome == "ok" and writes(state.type)
+        if not ends_moment and not is_ok_write:
+            continue
+        keys = observe(changes[:count]).values()
         latest = {
             name for key in keys for name in _broken_by_disks(key, now, has_vectors=has_vectors, has_leader=has_leader)
         }
