@@ -245,13 +245,23 @@ def search(target: Target, seed: int, seconds: float) -> Iterator[tuple[Stretch,
             tried = maker.input()
         else:
             tried = maker.changed(_pick(maker.rng), _pick(maker.rng))
+        # Inputs depend on earlier cases, so a seed can't repeat one that hangs. This file can.
+        unfinished = _save(tried, f"{seed}-unfinished")
         stretches = _confirmed(target, tried)
+        unfinished.unlink()
         if max(stretches).seconds > STALL_S:
             yield max(stretches), tried
             continue
         for stretch in stretches:
             if stretch.step not in _slowest or stretch > _slowest[stretch.step][0]:
                 _slowest[stretch.step] = stretch, tried
+
+
+def _save(tried: Input, name: str) -> Path:
+    FINDINGS.mkdir(parents=True, exist_ok=True)
+    file = FINDINGS / f"{name}.json"
+    file.write_bytes(msgspec.json.encode(tried))
+    return file
 
 
 def _pick(rng: random.Random) -> Input:
@@ -277,9 +287,7 @@ def stalls(seed: int) -> list[str]:
     problems = []
     with target() as server:
         for stretch, tried in search(server, seed, CASE_S):
-            FINDINGS.mkdir(parents=True, exist_ok=True)
-            file = FINDINGS / f"{seed}-{len(problems)}.json"
-            file.write_bytes(msgspec.json.encode(tried))
+            file = _save(tried, f"{seed}-{len(problems)}")
             problems.append(f"{_described(stretch)}\nTo repeat it: .venv/bin/python -m tests.fuzz.stalls {file}")
     return problems
 

@@ -106,6 +106,8 @@ def test_the_stage_shows_what_the_caption_says(seeds: range) -> None:
         pytest.param("8332196591 1", id="a resent write has no room for its client"),
         pytest.param("8332196692 1", id="a leader counts for two quorums"),
         pytest.param("8332196737 1", id="a late retry of a failed write reaches its quorum"),
+        pytest.param("8332196763 1", id="a card only counts the five nodes that have acknowledged"),
+        pytest.param("8332196790 1", id="a read misses a tombstone that is in flight"),
     ],
 )
 def test_a_caption_is_true_when(runs: str) -> None:

@@ -180,6 +180,7 @@ def test_every_way_to_ask_agrees_in_random_runs() -> None:
         pytest.param(185252298, id="a wiped delete after a purged one"),
         pytest.param(416609930, id="a failed write that has expired outranks a later one"),
         pytest.param(416611245, id="a write is lost and replaced in one moment"),
+        pytest.param(416611602, id="a wiped write has a lower version than a purged delete"),
     ],
 )
 def test_the_second_judge_leaves_open_what_the_disks_do_not_show(seed: int) -> None:

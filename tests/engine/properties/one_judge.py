@@ -81,6 +81,11 @@ def _broken_by_disks(key: Key, now: int, *, has_vectors: bool, has_leader: bool)
     author = key.authors[version]
     if value is None and author in unexpired:
         yield "no_lost_writes" if records else OPEN
+    # A purged tombstone only stands for the writes that it could have deleted.
+    deleted_by = max(call.end for call in key.calls if call.name == author)
+    if not records and any(write.name in unexpired and write.start > deleted_by for write in acknowledged):
+        has_later_delete = any(write.value is None and write.start > deleted_by for write in acknowledged)
+        yield OPEN if has_later_delete else "no_lost_writes"
     if has_leader or not records:
         return
 

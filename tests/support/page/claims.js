@@ -188,7 +188,8 @@ class Evidence {
       this.are(text, [this.via]);
     if (isAlone) return true;
     // If the threshold is hidden, and the slots don't fit, the foot has no count. The card says who has answered.
-    if (!area && this.hub?.summary === "OK") return this.card.reason.includes(` ${text}.`);
+    if (!area && this.hub?.summary === "OK")
+      return this.card.reason.includes(` ${text}.`) || this.are(text, this.spokenAnswers());
     if (!area && this.hub?.summary) {
       const count = text.match(/n\d+|itself/g)?.length;
       // While replicas change, the foot counts only one of two quorums. The card names the nodes of both.
@@ -197,6 +198,13 @@ class Evidence {
       return this.are(count?.toString() ?? text, Array(this.hub.have));
     }
     return this.are(text, area ?? this.sockets("counted"));
+  }
+
+  /** Return the nodes that a column of a foot names for screen readers. A card only counts them if they're many. */
+  spokenAnswers() {
+    const [, nodes = ""] =
+      this.node(this.via).text.match(`for ${this.card.name} with answers from ((?:n\\d+,? (?:and )?)+)`) ?? [];
+    return nodes.match(/n\d+/g) ?? [];
   }
 
   /** Whether these nodes' sockets have one of the statuses. A foot only names the nodes that counted. */
@@ -287,9 +295,7 @@ const asks = (facts, seen) => {
 const needs = ({ needed = "1" }, seen) =>
   seen.is("pending") && (seen.hub ?? seen.card).verdict.endsWith(` of ${needed}`);
 /** Whether a leader counts its own copy. A column that only has room for a sum tells that to screen readers. */
-const countsItself = (seen) =>
-  seen.sockets("counted").includes(seen.via) ||
-  new RegExp(`for ${seen.card.name} with answers from (n\\d+,? (and )?)*${seen.via}\\b`).test(seen.node(seen.via).text);
+const countsItself = (seen) => seen.sockets("counted").includes(seen.via) || seen.spokenAnswers().includes(seen.via);
 /** Whether a node has a hint with this value. If a tombstone has no room for its version, the node's name has it. */
 function hasHint({ hints, text }, value) {
   const aboutHints = text.slice(text.indexOf("hint"));
@@ -453,7 +459,8 @@ const CLAIMS = {
   },
   "caption.hub_behind": ({ node }, seen) => seen.via === node && seen.node(node).standing === "behind",
   "caption.why.in_flight": (facts, seen) =>
-    missed(facts, seen) && seen.messages.some((name) => name.includes(facts.node) && name.endsWith(facts.newer)),
+    missed(facts, seen) &&
+    seen.messages.some((name) => name.includes(facts.node) && name.endsWith(tombstone(facts.newer))),
   "caption.paxos.rival": ({ ballot, node }, { coordinators }) =>
     coordinators.some(({ id, title }) => id === node && title.includes(ballot)),
   "caption.both_ok": ({ value, newer }, seen) => {
