@@ -79,7 +79,8 @@ def test_the_monkey_finds_a_planted_fault(
     live(page)
     page.evaluate(f"for (const type of ['pointerdown', 'keydown']) addEventListener(type, () => {{ {fault} }}, true)")
     with pytest.raises(AssertionError, match=f"(?s)Seed 0 failed.*{report}.*The last presses:\nlearner"):
-        monkey.run(2)
+        # A second press could follow a link, and leave the fault behind.
+        monkey.run(1)
 
 
 def test_the_monkey_finds_a_server_error(browser: Browser, contexts: list[BrowserContext], server: Server) -> None:
