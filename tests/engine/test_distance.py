@@ -265,6 +265,22 @@ def test_a_far_node_is_not_taken_for_a_silent_one(settings: dict[str, Any], code
     assert not [note for note in notes(sim) if note.endswith(code)]
 
 
+def test_a_sloppy_retry_still_times_out_after_the_cluster_has_shrunk() -> None:
+    sim = sandbox(strategy="coordinator", sloppy=True, retries=3, versions="clock", timeout_us=100 * MS)
+    for node in ("n1", "n2", "n3", "n4", "n5"):
+        sim.apply(commands.Link("A", node, loss=1))
+    sim.apply(Write("A", "x", "apple"))
+    write = sim.last_operation
+    sim.apply(Configure(n=1, w=1, r=1))
+    for node in ("n5", "n4", "n3"):
+        sim.apply(commands.RemoveNode(node))
+        wait(sim, 30 * MS)
+    wait(sim, 2_000 * MS)
+    state = sim.get("operation", write)
+    assert isinstance(state, OperationState)
+    assert state.outcome == "unknown"
+
+
 def test_a_leader_waits_for_a_far_follower_that_needs_earlier_entries() -> None:
     sim = sandbox(strategy="leader", latency="EVEN")
     sim.apply(commands.Link("n1", "n5", cut=True))

@@ -115,7 +115,8 @@ class CoordinatorClient(CausalClient, SessionRPC):
             rounds = 2 if settings.read_repair == "blocking" else 1
             if settings.session != "none":
                 rounds += 1
-        fallbacks = len(self.host.members) - settings.n if settings.sloppy else 0
+        # Nodes may have left since the request began.
+        fallbacks = max(0, len(self.host.members) - settings.n) if settings.sloppy else 0
         return rounds + fallbacks
 
     def is_bound(self, request: Request) -> bool:
