@@ -150,7 +150,12 @@ class Application(Flask):
 def _read_now(loader: BaseLoader, environment: Environment) -> BaseLoader:
     """Return a loader with the templates as they are now. After an upgrade, the files don't fit the running code."""
     names = [name for name in loader.list_templates() if "/." not in f"/{name}"]
-    return FunctionLoader({name: loader.get_source(environment, name) for name in names}.get)
+    templates = {}
+    for name in names:
+        source, path, is_up_to_date = loader.get_source(environment, name)
+        # Indentation means nothing in our pages, but each visitor would download it.
+        templates[name] = "\n".join(line.lstrip(" ") for line in source.split("\n")), path, is_up_to_date
+    return FunctionLoader(templates.get)
 
 
 def _forget_routing_error(_error: BaseException | None) -> None:
