@@ -16,7 +16,7 @@ from tests.support.browser.runs import Crash, Read, Write, link
 from tests.support.browser.sandbox import open_dialog, take
 from tests.support.classroom import new_class
 from tests.support.portable_svg import check_portable, texts
-from tests.support.server import CONSOLE, Server
+from tests.support.server import CONSOLE, Server, StartServer
 from webapp.store.log_file import LOG_START
 
 pytestmark = pytest.mark.browser
@@ -138,7 +138,9 @@ def test_the_saved_player_loops_and_it_and_the_images_have_both_clusters(
 
 
 @pytest.mark.slow
-def test_a_teacher_shares_a_lessons_run_and_downloads_its_files(server: Server, open_page: Open) -> None:
+def test_a_teacher_shares_a_lessons_run_and_downloads_its_files(own_server: StartServer, open_page: Open) -> None:
+    # This file also runs on the static site, which has no classes.
+    server = own_server()
     known = new_class(server)
     known.do("go_to_item", chapter="replication", place=1, step="guess")
     address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
