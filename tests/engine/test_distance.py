@@ -59,7 +59,7 @@ def notes(sim: Simulation) -> Counter[str]:
     return Counter(change.fields.code for change in sim.take_changes() if isinstance(change.fields, NoteState))
 
 
-# Who is far from whom
+# Distances between clients and nodes
 
 
 def test_only_requests_to_the_other_end_take_longer() -> None:

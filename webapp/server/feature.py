@@ -153,9 +153,13 @@ def _read_now(loader: BaseLoader, environment: Environment) -> BaseLoader:
     templates = {}
     for name in names:
         source, path, is_up_to_date = loader.get_source(environment, name)
-        # Indentation means nothing in our pages, but each visitor would download it.
-        templates[name] = "\n".join(line.lstrip(" ") for line in source.split("\n")), path, is_up_to_date
+        templates[name] = _without_indentation(source), path, is_up_to_date
     return FunctionLoader(templates.get)
+
+
+def _without_indentation(source: str) -> str:
+    """Remove the spaces that begin a template's lines. No page needs them, but each visitor would download them."""
+    return "\n".join(line.lstrip(" ") for line in source.split("\n"))
 
 
 def _forget_routing_error(_error: BaseException | None) -> None:
