@@ -39,6 +39,16 @@ test("all screens have the same headline and counts, and only the teacher has th
   );
 });
 
+test("a student can only step forward in the past, and the buttons show that", async () => {
+  const disabled = () => student.all("#time-more :disabled").map((control) => control.id);
+  await until(() => student.app.playhead.isLive);
+  assert.deepEqual(disabled(), ["step", "turn-on", "speed"]);
+  await student.press("#turn-back");
+  await until(() => disabled().length === 0);
+  await student.press("button", "Back to your teacher");
+  await until(() => disabled().length === 3);
+});
+
 test("a request that the teacher opens is open on all screens, in the same cluster and the same strip", async () => {
   const before = counts(teacher);
   teacher.all(".strip [role=slider]")[1].focus();

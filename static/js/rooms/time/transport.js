@@ -80,7 +80,7 @@ export class Transport {
   draw({ isLive }) {
     // Only some users may control the room's clock.
     const isReadOnly = isLive && !this.app.can("arrange");
-    byId("step", HTMLButtonElement).disabled = isReadOnly;
+    for (const id of ["step", "turn-on"]) byId(id, HTMLButtonElement).disabled = isReadOnly;
     this.speed.disabled = isReadOnly;
     const where = isLive ? this.presentState : "past";
     if (this.where.dataset.where === where) return;
