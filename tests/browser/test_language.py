@@ -61,8 +61,11 @@ def unfold(page: Page) -> None:
 def all_about(kind: str, name: str) -> Act:
     def act(page: Page) -> None:
         select(kind, name)(page)
-        page.evaluate("document.querySelectorAll('#inspector details').forEach((details) => (details.open = true))")
-        expect(page.locator("#inspector details:not(:has(> summary + *))")).to_have_count(0)
+        # A section gets its content when it opens, and that can have more sections.
+        page.wait_for_function("""() => {
+          for (const details of document.querySelectorAll("#inspector details")) details.open = true;
+          return !document.querySelector("#inspector details:not(:has(> summary + *))");
+        }""")
 
     return act
 

@@ -14,6 +14,8 @@ import { at, numberText } from "./targets.js";
 /** How far a root is from the edge, and a level from the next one, in percent of the picture. */
 const ROOT_X = 6;
 const LEVEL_X = 10.5;
+const EDGES = { left: 0, right: 100 };
+/** @typedef {keyof typeof EDGES} Edge */
 
 /**
  * Return the styles of a fork's two hashes. No other fork has them, and a pair only shares a color or a shape if its
@@ -77,13 +79,16 @@ export function trees({ forks, compared, trips }, targets) {
     };
     return [sides.map(hash), key];
   };
-  /** @param {number} x @param {number} number @param {string} text */
-  const counter = (x, number, text) => html`<p class="merkle-counter" ${at({ x, y: 93 })}><b>${number}</b> ${text}</p>`;
+  /** @param {Edge} edge @param {string} text */
+  const name = (edge, text) => html`<b data-edge=${edge} ${at({ x: EDGES[edge], y: 5 })}>${text}</b>`;
+  /** @param {Edge} edge @param {number} number @param {string} text */
+  const counter = (edge, number, text) =>
+    html`<p class="merkle-counter" data-edge=${edge} ${at({ x: EDGES[edge], y: 93 })}><b>${number}</b> ${text}</p>`;
   return html`<div class="merkle-trees">
     <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">${forks.map(branch)}</svg>
-    <b class="merkle-name" ${at({ x: 10, y: 5 })}>n1</b><b class="merkle-name" ${at({ x: 90, y: 5 })}>${trips ? t("worksheet.trees.own") : "n2"}</b>
+    ${name("left", "n1")}${name("right", trips ? t("worksheet.trees.own") : "n2")}
     ${forks.map(pair)}
-    ${trips ? [counter(10, trips, t("worksheet.trees.trips", {}, trips)), counter(90, compared, t("worksheet.trees.compared"))] : nothing}
+    ${trips ? [counter("left", trips, t("worksheet.trees.trips", {}, trips)), counter("right", compared, t("worksheet.trees.compared"))] : nothing}
   </div>`;
 }
 
