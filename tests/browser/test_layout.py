@@ -54,10 +54,10 @@ CLUSTER = ".stage .node, .spacetime svg, .ring svg, .world > figure li, .workshe
 JOB_WITHIN_MS = 90_000
 
 
-def each(names: Iterable[str], *, sample: str | None) -> pytest.MarkDecorator:
-    """Run a test for each name in each language. Only the sample isn't marked ``release``."""
+def each(names: Iterable[str], *, sample: str | None, job: str = "layout") -> pytest.MarkDecorator:
+    """Run a test for each name in each language. All but the sample belong to a job of `make test-release`."""
     cases = [
-        pytest.param(name, (tag, sizes), marks=[pytest.mark.release("layout"), *NEEDS.get(tag, ())], id=f"{name}-{tag}")
+        pytest.param(name, (tag, sizes), marks=[pytest.mark.release(job), *NEEDS.get(tag, ())], id=f"{name}-{tag}")
         for name in names
         for tag, sizes in THOROUGH.items()
     ]
@@ -137,7 +137,7 @@ def test_the_console(visitor: Visitor, name: str) -> None:
 LESSONS = [lesson.slug for lesson in built_in()]
 
 
-@each(LESSONS, sample="five-masters")
+@each(LESSONS, sample="five-masters", job="layout-lessons")
 def test_a_lesson_whose_tasks_are_skipped(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"lessons/{name}")
     page.wait_for_selector(".stage .node", state="attached")
@@ -148,7 +148,7 @@ def test_a_lesson_whose_tasks_are_skipped(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
-@each(LESSONS, sample=None)
+@each(LESSONS, sample=None, job="layout-lessons")
 def test_a_lesson_with_its_feedback_hints_and_results(visitor: Visitor, name: str) -> None:
     learner = Learner(visitor.context, visitor.server, built_in().get(name), Mouse, visitor.language)
     page = learner.page
@@ -173,7 +173,7 @@ def test_a_lesson_with_its_feedback_hints_and_results(visitor: Visitor, name: st
     visitor.check()
 
 
-@each(["who-fans-out"], sample=None)
+@each(["who-fans-out"], sample=None, job="layout-lessons")
 def test_a_puzzle_without_its_stage(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"lessons/{name}")
     ready(page)
@@ -210,7 +210,7 @@ def test_a_presented_lesson_keeps_its_time_control_below_the_stage(browser: Brow
     assert stage["y"] + stage["height"] <= controls["y"] + 1
 
 
-@pytest.mark.release("layout")
+@pytest.mark.release("layout-lessons")
 def test_long_texts_of_a_sites_lesson_stay_in_their_places(browser: Browser, tmp_path: Path) -> None:
     (lessons := tmp_path / "lessons").mkdir()
     filler = "Think about it. " * 30
@@ -230,7 +230,7 @@ def test_long_texts_of_a_sites_lesson_stay_in_their_places(browser: Browser, tmp
         assert page.evaluate("scrollY") == 0
 
 
-@each([chapter.name for chapter in OUTLINE.chapters if chapter.questions], sample="quorums")
+@each([chapter.name for chapter in OUTLINE.chapters if chapter.questions], sample="quorums", job="layout-tasks")
 def test_questions(visitor: Visitor, name: str) -> None:
     # Each learner gets other numbers, but a test needs the same ones each time.
     visitor.context.add_init_script("crypto.getRandomValues = numbers => numbers.fill(1)")
@@ -252,7 +252,7 @@ def test_questions(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
-@each(["on-call"], sample="on-call")
+@each(["on-call"], sample="on-call", job="layout-tasks")
 def test_the_tickets(visitor: Visitor, name: str) -> None:
     visitor.context.add_init_script("crypto.getRandomValues = numbers => numbers.fill(1)")
     page = visitor.open(f"course/{name}")
@@ -283,7 +283,7 @@ def test_the_tickets(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
-@each([challenge.slug for challenge in BREAK], sample="beyond_repair")
+@each([challenge.slug for challenge in BREAK], sample="beyond_repair", job="layout-tasks")
 def test_a_challenge_to_break(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"challenges/{name}")
     visitor.measure(page, "start")
@@ -298,7 +298,7 @@ def test_a_challenge_to_break(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
-@each([challenge.slug for challenge in BUILD], sample="last_ticket")
+@each([challenge.slug for challenge in BUILD], sample="last_ticket", job="layout-tasks")
 def test_a_challenge_to_build(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"challenges/{name}")
     visitor.measure(page, "start")
@@ -309,7 +309,7 @@ def test_a_challenge_to_build(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
-@each(INCIDENTS, sample="two-copies")
+@each(INCIDENTS, sample="two-copies", job="layout-tasks")
 def test_an_incident_and_each_of_its_choices(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"incidents/{name}")
     for question in ("cause", "fix"):
@@ -327,7 +327,7 @@ def test_an_incident_and_each_of_its_choices(visitor: Visitor, name: str) -> Non
     visitor.check()
 
 
-@each(["fresh_reads"], sample="fresh_reads")
+@each(["fresh_reads"], sample="fresh_reads", job="layout-tasks")
 def test_show_me(visitor: Visitor, name: str) -> None:
     address = link(visitor.server, until_ms=0, scenario=SMALLEST_QUORUMS)
     page = visitor.open(address.removeprefix(visitor.server.address))

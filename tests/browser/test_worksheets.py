@@ -94,7 +94,7 @@ def test_taps_alone_solve_it_and_every_problem_fits(visit: Visit, name: str) -> 
     expect(page.locator(".frame-actions .primary:visible")).to_have_text(re.compile("Next|Continue"))
 
 
-@pytest.mark.release("layout")
+@pytest.mark.release("layout-tasks")
 @pytest.mark.parametrize("name", STEPS)
 def test_each_move_fits_every_window(visit: Visit, name: str) -> None:
     page = open_step(visit, name)
