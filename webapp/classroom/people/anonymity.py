@@ -11,8 +11,10 @@ from engine.console.offers import EXAMPLES
 from engine.console.shapes import KEYWORDS, is_plain
 from engine.model.commands import LINE_LENGTH_MAX
 from webapp.classroom.model.people import People, anonymous_name
-from webapp.classroom.people.personal_data import KEY_MAX, VALUE_MAX, change_value
 from webapp.store.log_store import Entry, RoomRow
+
+KEY_MAX = 32
+VALUE_MAX = 64
 
 # An initial or a digit tells no one apart, and many values have one.
 _WORD = re.compile(r"[^\W_]{2,}")
@@ -40,9 +42,8 @@ def without_names(
     for entry in entries:
         yield_control()
         if entry.actor in people.members:
-            typed.update(_typed_in(entry))
-    # These name no one, and a lesson's goal may need them, even if a student is called Berry.
-    typed = {value for value in typed if value not in VALUES and f'"{value}"' not in row.scenario}
+            typed.update(typed_in(entry))
+    typed = {value for value in typed if not is_provided(value, row.scenario)}
     if not typed:
         return list(entries)
 
@@ -51,25 +52,48 @@ def without_names(
         for member in people.members.values()
         if not member.is_erased
         for name in (*member.former_names, member.name)
-        for word in _spellings(name, member.student_id)
+        for word in spellings(name, member.student_id)
     }
-    # In a line, a hyphen would split a word, and nodetool takes no key that has one.
-    line_pseudonyms = {word: pseudonym.replace("-", "_") for word, pseudonym in pseudonyms.items()}
+    line_pseudonyms = for_lines(pseudonyms)
 
     def anonymous(value: str) -> str:
-        return _replace_names(value, pseudonyms) if value in typed else value
+        return replace_names(value, pseudonyms) if value in typed else value
 
     def anonymous_in_line(text: str) -> str:
-        return _replace_names(text, line_pseudonyms) if text in typed else text
+        return replace_names(text, line_pseudonyms) if text in typed else text
 
     changed = []
     for entry in entries:
         yield_control()
-        changed.append(_change_line(change_value(entry, anonymous, _TYPED), anonymous_in_line))
+        changed.append(change_typed(entry, anonymous, anonymous_in_line))
     return changed
 
 
-def _typed_in(entry: Entry) -> Iterator[str]:
+def is_provided(text: str, scenario: str) -> bool:
+    """Return True for the site's own words. A lesson's goal may need them, even if a student is called Berry."""
+    return text in VALUES or f'"{text}"' in scenario
+
+
+def for_lines(pseudonyms: dict[str, str]) -> dict[str, str]:
+    """Return pseudonyms for the console. There, a hyphen would split a word, and nodetool takes no key that has one."""
+    return {word: pseudonym.replace("-", "_") for word, pseudonym in pseudonyms.items()}
+
+
+def change_typed(entry: Entry, change: Callable[[str], str], change_in_line: Callable[[str], str]) -> Entry:
+    """Change each text of an entry that ``typed_in`` yields."""
+    return _change_line(change_value(entry, change, _TYPED), change_in_line)
+
+
+def change_value(entry: Entry, change: Callable[[str], str], fields: Sequence[str] = ("value",)) -> Entry:
+    """Change the value that an entry of a room's log writes, if any, or its texts in these ``fields``."""
+    # Whatever its type is, because it may be from another version of the engine.
+    command = json.decode(entry.command)
+    texts = {field: command[field] for field in fields if isinstance(command.get(field), str)}
+    changed = {field: change(text)[: KEY_MAX if field == "key" else VALUE_MAX] for field, text in texts.items()}
+    return entry if changed == texts else structs.replace(entry, command=json.encode(command | changed).decode())
+
+
+def typed_in(entry: Entry) -> Iterator[str]:
     """Yield the texts in a command that its author was free to choose."""
     command = json.decode(entry.command)
     yield from (command[field] for field in _TYPED if isinstance(command.get(field), str))
@@ -77,7 +101,7 @@ def _typed_in(entry: Entry) -> Iterator[str]:
         yield from filter(None, map(_free_text, _PIECE.finditer(command["text"])))
 
 
-def _spellings(name: str, student_id: str) -> list[str]:
+def spellings(name: str, student_id: str) -> list[str]:
     """Return the words that give a student away, which include their name without its spaces."""
     words = _WORD.findall(name)
     orders = (words, words[::-1], words[:1] + words[-1:], words[-1:] + words[:1])
@@ -85,7 +109,7 @@ def _spellings(name: str, student_id: str) -> list[str]:
     return [*_WORD.findall(both), *_PART.findall(both), *map("".join, orders)]
 
 
-def _replace_names(text: str, pseudonyms: dict[str, str]) -> str:
+def replace_names(text: str, pseudonyms: dict[str, str]) -> str:
     def in_part(part: re.Match[str]) -> str:
         humps = (pseudonyms.get(hump.casefold(), hump) for hump in _humps(part[0]))
         return pseudonyms.get(part[0].casefold()) or "".join(humps)

@@ -4,7 +4,7 @@ After that, the student has a number instead of a name. Results that the class h
 """
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import nullcontext
 from functools import partial
 from itertools import chain
@@ -20,6 +20,8 @@ from webapp.classroom.model.chapters import PACKED_MAX, QuestionItem, SandboxIte
 from webapp.classroom.model.events import EVENTS_AT_ONCE, Event, read_event
 from webapp.classroom.model.people import anonymous_name
 from webapp.classroom.model.state import ClassState
+from webapp.classroom.people import anonymity
+from webapp.classroom.people.anonymity import KEY_MAX, VALUE_MAX, change_value
 from webapp.i18n.text_validation import each_text
 from webapp.runs.replay import pack, unpack
 from webapp.store.log_store import NOBODY, ClassEntry, Entry, LogStore, RoomRow, Step
@@ -29,9 +31,6 @@ if TYPE_CHECKING:
 
 # The version of the export format (docs/reference/files.md).
 EXPORT_VERSION = 2
-
-KEY_MAX = 32
-VALUE_MAX = 64
 
 # How many of a student's writes an erasure keeps in memory. Each takes up to 600 bytes.
 WRITES_AT_ONCE = 5_000
@@ -45,6 +44,10 @@ _TYPED: dict[str, int | None] = {
 }
 # With another word in them, these parts of a chapter would have other results.
 _EXACT = ("content.items.custom.space", "content.items.custom.best", "content.items.operation")
+# The fields of a question's card that repeat what was typed into its cluster. A record's ID ends with its key.
+_REPEATED = ("key", "keys", "id", "expected", "value", "values", "choices")
+# Another try must not find the name "Student" in these.
+_PSEUDONYM = re.compile(r"(student[-_]\d+)")
 
 # These have nothing personal, and what the class has seen depends on them.
 _KEPT = events.MemberRemoved | events.MemberRestored | events.MemberLinkReplaced | events.Voted | events.GroupJoined
@@ -145,23 +148,33 @@ class StudentData:
         self._users = _platform_users(state, self._member_ids)
         self.member = state.people.merged(member)
         self._pseudonym = anonymous_name(self.member)
-        # Each name that they've had, by the seq of the event that gave it to them.
+        # Each name that they've had, by the seq of the event that gave it to them, or gave them a new ID.
         self.names: dict[int, str] = {}
         # Each room that they were given, with the seq of the first such event.
         self.places: dict[str, int] = {}
         stages: set[str] = set()
+        student_ids: set[str] = set()
         for entry in log:
             event = read_event(entry.event)
             stages.add(entry.room)
             if not self._is_about(event):
                 continue
-            if isinstance(event, events.MemberEdited) and event.name in self.names.values():
-                continue
+            if isinstance(event, events.MemberEdited):
+                if event.name in self.names.values() and event.student_id in student_ids:
+                    continue
+                student_ids.add(event.student_id)
             if isinstance(event, _NAMING):
                 self.names[entry.seq] = event.name
             elif isinstance(event, events.MemberPlaced):
                 self.places.setdefault(event.room, entry.seq)
         self._name_pattern = _pattern_for(set(self.names.values()))
+        names = set(self.names.values()) - {self._pseudonym}
+        words = [word for name in names for word in anonymity.spellings(name, "")]
+        words += anonymity.spellings("", " ".join(student_ids))
+        self._pseudonyms = dict.fromkeys(map(str.casefold, words), self._pseudonym)
+        self._line_pseudonyms = anonymity.for_lines(self._pseudonyms)
+        # The texts that the student has typed with a part of their name or ID. Others may have used them, too.
+        self._signed: set[str] = set()
         # The values that the student has written, each with its times.
         self._written: dict[str, set[int]] = {}
         # The chapter and the key of each item whose sandbox had such a value.
@@ -177,6 +190,28 @@ class StudentData:
     def without_name(self, typed: str) -> str:
         return self._name_pattern.sub(self._pseudonym, typed)
 
+    def _without_words(self, text: str, pseudonyms: dict[str, str]) -> str:
+        """Replace each word of the student's names and IDs."""
+        pieces = _PSEUDONYM.split(text)
+        pieces[::2] = [anonymity.replace_names(piece, pseudonyms) for piece in pieces[::2]]
+        return "".join(pieces)
+
+    def _erased_from_typed(self, text: str, scenario: str, pseudonyms: dict[str, str], *, is_own: bool = False) -> str:
+        """Erase the student from a key, a value, or a piece of a line.
+
+        One word of a name can be an ordinary word, so a text of someone else only changes if it has the whole name.
+        """
+        names_them = is_own or text in self._signed or self._name_pattern.search(text)
+        if not names_them or anonymity.is_provided(text, scenario):
+            return text
+        return self._without_words(text, pseudonyms)
+
+    def _erased_from_command(self, entry: Entry, scenario: str, *, is_own: bool = False) -> Entry:
+        """A key changes whoever uses it, so the run stays the same, unless the ring gives it to other replicas."""
+        erase = partial(self._erased_from_typed, scenario=scenario, is_own=is_own)
+        in_line = partial(erase, pseudonyms=self._line_pseudonyms)
+        return anonymity.change_typed(entry, partial(erase, pseudonyms=self._pseudonyms), in_line)
+
     def erased_from_class(self, entry: ClassEntry, step: Step) -> ClassEntry:
         """Return an entry of the class log without the student's data. Call it in each of the ``rounds``."""
         event = read_event(entry.event)
@@ -191,19 +226,22 @@ class StudentData:
         for place, item in enumerate(items):
             if isinstance(item, SandboxItem | QuestionItem) and item.packed:
                 row, entries = unpack(item.packed, partial(_pause, step))
-                erased = [self._erased_from_packed(entry) for entry in entries]
+                erased = [self._erased_from_packed(entry, row.scenario) for entry in entries]
+                if isinstance(item, QuestionItem) and item.operation:
+                    key = self._erased_from_typed(item.operation["key"], row.scenario, self._pseudonyms)
+                    items[place] = structs.replace(item, operation=item.operation | {"key": key[:KEY_MAX]})
                 if erased != entries:
                     self._changed_items.add((event.chapter, item.key))
-                    items[place] = structs.replace(item, packed=_packed_to_fit(row, erased))
+                    items[place] = structs.replace(items[place], packed=_packed_to_fit(row, erased))
         return structs.replace(event, content=structs.replace(event.content, items=tuple(items)))
 
-    def _erased_from_packed(self, entry: Entry) -> Entry:
+    def _erased_from_packed(self, entry: Entry, scenario: str) -> Entry:
         """A packed log has no actors, so recognize the student's writes by their value and their time."""
 
         def erased(value: str) -> str:
             return self._pseudonym if entry.at_us in self._written.get(value, ()) else self.without_name(value)
 
-        return change_value(entry, erased)
+        return self._erased_from_command(change_value(entry, erased), scenario)
 
     def _erased(self, event: Event) -> Event:
         """Return an event without the student's data. Most of their own are replaced. In others, only texts change."""
@@ -224,7 +262,21 @@ class StudentData:
             return event  # Its choices come from a lesson.
         is_read = isinstance(event, events.QuestionAsked) and isinstance(event.operation, Read)
         erase = self._erased_from_choice if is_read else self._erased_from_field
-        return msgspec.convert(each_text(msgspec.to_builtins(event), erase), Event)
+        fields = each_text(msgspec.to_builtins(event), erase)
+        if isinstance(event, events.QuestionAsked) and event.card:
+            fields = each_text(fields, self._erased_from_card)
+        return msgspec.convert(fields, Event)
+
+    def _erased_from_card(self, text: str, path: str) -> str:
+        """Erase the student from the keys and values of a question about a cluster."""
+        field = path.rpartition(".")[2]
+        if field not in _REPEATED:
+            return text
+        if field == "id":
+            owner, slash, key = text.rpartition("/")
+            return owner + slash + self._erased_from_card(key, "key") if slash else text
+        erased = self._erased_from_typed(text, "", self._pseudonyms)
+        return text if erased == text else erased[: KEY_MAX if field.startswith("key") else VALUE_MAX]
 
     def _erased_from_choice(self, text: str, path: str) -> str:
         """The choices of a question about a read are values that people have written."""
@@ -242,11 +294,12 @@ class StudentData:
         length_max = _TYPED[field]
         return self.without_name(text)[:length_max]
 
-    def erased_from_room(self, entry: Entry) -> Entry:
+    def erased_from_room(self, entry: Entry, scenario: str) -> Entry:
         """Return the entry of a room's log without the student's data. The run continues in the same way."""
         if entry.actor in self._member_ids:
-            return structs.replace(change_value(entry, lambda _: self._pseudonym), actor=NOBODY)
-        return change_value(entry, self.without_name)
+            own = structs.replace(change_value(entry, lambda _: self._pseudonym), actor=NOBODY)
+            return self._erased_from_command(own, scenario, is_own=True)
+        return self._erased_from_command(change_value(entry, self.without_name), scenario)
 
     def rounds(self, room_entries: Iterable[Entry]) -> Iterator[None]:
         """Note what the student has written, and yield whenever it's time to erase that. Usually, that's once."""
@@ -254,6 +307,9 @@ class StudentData:
         for entry in room_entries:
             if entry.actor not in self._member_ids:
                 continue
+            for text in anonymity.typed_in(entry):
+                if len(self._signed) < WRITES_AT_ONCE and self._without_words(text, self._pseudonyms) != text:
+                    self._signed.add(text)
             if value := msgspec.json.decode(entry.command).get("value"):
                 self._written.setdefault(value, set()).add(entry.at_us)
                 writes += 1
@@ -271,15 +327,6 @@ def _pattern_for(names: set[str]) -> re.Pattern[str]:
     longest_first = sorted(spellings, key=len, reverse=True)
     alternatives = "|".join(map(re.escape, longest_first))
     return re.compile(rf"(?<!\w)(?:{alternatives})(?!\w)", re.IGNORECASE)
-
-
-def change_value(entry: Entry, change: Callable[[str], str], fields: Sequence[str] = ("value",)) -> Entry:
-    """Change the value that an entry of a room's log writes, if any, or its texts in these ``fields``."""
-    # Whatever its type is, because it may be from another version of the engine.
-    command = msgspec.json.decode(entry.command)
-    texts = {field: command[field] for field in fields if isinstance(command.get(field), str)}
-    changed = {field: change(text)[: KEY_MAX if field == "key" else VALUE_MAX] for field, text in texts.items()}
-    return entry if changed == texts else structs.replace(entry, command=_json(command | changed))
 
 
 def _packed_to_fit(row: RoomRow, entries: list[Entry]) -> str:
@@ -341,7 +388,10 @@ def erase_student(
             with step():
                 logs.delete_rooms([room_id])
         else:
-            logs.rewrite(room_id, data.erased_from_room, data.without_name, step)
+            with step():
+                row = logs.room(room_id)
+            if row:
+                logs.rewrite(room_id, partial(data.erased_from_room, scenario=row.scenario), data.without_name, step)
     for seq in data.places.values():
         erase(entry_at(seq))
     without_names = [data.erased_from_class(entry_at(seq), step) for seq in data.names]

@@ -9,7 +9,7 @@ import msgspec
 import pytest
 from itsdangerous import URLSafeSerializer
 
-from engine.model.commands import Read, Write
+from engine.model.commands import CompareAndSet, EnterLine, Read, Write
 from engine.model.outcomes import Refused
 from tests.support.assignments import EXERCISE, ITEMS
 from tests.support.classroom import Class, Person, call, code_of, new_class, post
@@ -120,9 +120,56 @@ def test_a_students_value_is_erased_from_a_chapters_sandbox_and_others_keep_thei
     assert hall.refused(hall.teacher, c.RestoreMember(anna.actor)) == "unknown_member"
 
 
-# The erasure has 15 steps.
+def logged(hall: Hall, room: str, field: str) -> list[str]:
+    commands = [json.loads(entry.command) for entry in hall.site.rooms.log(room)[1]]
+    return [command[field] for command in commands if field in command]
+
+
+@pytest.mark.parametrize("operation", [Read("B", "zelda_S4711"), Write("B", "zelda_S4711", "pear")], ids=repr)
+def test_a_name_is_erased_from_a_key_whoever_uses_it(hall: Hall, operation: Read | Write) -> None:
+    zelda = hall.join("Zelda Quux")
+    hall.do(zelda, c.SetStudentId("S4711"))
+    hall.teach(SANDBOX, c.SetMode("together"))
+    room = hall.place(zelda)
+    hall.site.rooms.submit(room, zelda.actor, CompareAndSet("A", operation.key, "fig", expected="Quux"))
+    hall.teach(c.SetMode("watch"))
+    hall.submit(Read("B", operation.key))
+    packed = pack(*hall.site.rooms.log(room))
+    chapter = hall.save({"kind": "question", "packed": packed, "operation": operation})
+    hall.teach(c.AskQuestion(operation))
+    for _ in range(2):
+        hall.erase(zelda.actor)
+    assert [text for text in (b"zelda", b"quux", b"s4711") if text in stored(hall).lower()] == []
+    hall.restart()
+    assert set(logged(hall, room, "key")) == {"student-1_student-1"}
+    item = msgspec.to_builtins(hall.state.coursework.chapters[chapter].items[0])
+    assert item["operation"]["key"] == "student-1_student-1"
+    assert "zelda" not in str(unpack(item["packed"]))
+
+
+def test_a_name_is_erased_from_a_consoles_lines_but_a_lessons_own_rows_stay(hall: Hall) -> None:
+    ada = hall.join("Ada Quux")
+    hall.teach(c.GoToItem("cassandra", 2), c.SetMode("together"))
+    room = hall.place(ada)
+    line = "UPDATE shop.orders SET cake = 'for {}' WHERE name = 'ada';"
+    hall.site.rooms.submit(room, ada.actor, EnterLine(line.format("Quux")))
+    hall.erase(ada.actor)
+    hall.restart()
+    assert logged(hall, room, "text") == [line.format("student_1")]
+
+
+def test_a_teachers_words_stay_if_they_only_look_like_a_part_of_a_name(hall: Hall) -> None:
+    student = hall.join("My Do")
+    hall.teach(SANDBOX)
+    hall.submit(Write("A", "my_list", "to do"))
+    hall.erase(student.actor)
+    hall.restart()
+    assert [logged(hall, hall.state.lectures.stage, field) for field in ("key", "value")] == [["my_list"], ["to do"]]
+
+
+# The erasure has 17 steps.
 @pytest.mark.slow
-@pytest.mark.parametrize("steps", range(15))
+@pytest.mark.parametrize("steps", range(17))
 def test_an_interrupted_erasure_can_be_finished(hall: Hall, steps: int) -> None:
     anna = hall.join("Zerberine")
     hall.teach(SANDBOX, c.SetMode("together"))
