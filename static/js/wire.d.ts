@@ -2713,7 +2713,7 @@ export interface Plan {
  * The current question: one with a `card`, the prediction in a lesson's `step`, or only a teacher's `text`.
  *
  * - `choices`: The teacher's texts, or IDs from the card or lesson.
- * - `votes`: How many students have voted in the latest vote.
+ * - `votes`: How many students have voted in the open vote. Afterward, how many the `tally` counts.
  * - `tally`: Null until the vote has ended. Its `right` and the reason `why` follow in the phase `answered`.
  * - `possible`: In that phase, the results that can happen, if the answer is that it depends.
  */

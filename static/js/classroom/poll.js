@@ -85,6 +85,10 @@ export function bars(labels, { counts, first_counts, right }, noteOn = () => "")
   return html`<ol class="votes">${labels.map(bar)}</ol>`;
 }
 
+/** Say how many of `all` students have voted. @param {PollView} poll @param {number} all */
+export const turnout = ({ phase, votes }, all) =>
+  t(phase === "voting_again" ? "poll.voted_again" : "poll.answered", { votes, all });
+
 /** @param {readonly string[]} labels @param {VoteCounts} tally @param {number | null} [own] a student's choice */
 export function votes(labels, tally, own = null) {
   return bars(labels, tally, (index) => {

@@ -20,7 +20,7 @@ import { replayTitle } from "./be_the_node.js";
 import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedLine, wayTitle } from "./cover.js";
 import { codeLine } from "./door.js";
 import { questionWorksheet } from "./live_worksheet.js";
-import { askOnStage, isCurrentPrediction, pollTexts, setting, votes } from "./poll.js";
+import { askOnStage, isCurrentPrediction, pollTexts, setting, turnout, votes } from "./poll.js";
 import { fitText, showWhyEmpty } from "./projector.js";
 
 /** @implements {Part} */
@@ -102,7 +102,7 @@ export class ProjectorText {
     if (poll.tally) return html`<h2>${question}</h2>${votes(choices, poll.tally)}${reason(poll)}`;
     return html`${poll.card ? setting(poll, this.classroom) : nothing}
       <ol class="votes">${choices.map((label) => html`<li class="card small"><span>${label}</span></li>`)}</ol>
-      <p class="poll-note">${t(`projector.${poll.phase}`)} ${t("poll.answered", { votes: poll.votes, all: Math.max(here, poll.votes) })}</p>`;
+      <p class="poll-note">${t(`projector.${poll.phase}`)} ${turnout(poll, Math.max(here, poll.votes))}</p>`;
   }
 
   /** @param {ClassView} view */

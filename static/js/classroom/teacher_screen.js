@@ -21,7 +21,7 @@ import { copyLinkButton, doorChoice, waitingButton, waitingList } from "./door.j
 import { button, Dialog, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
 import { questionWorksheet } from "./live_worksheet.js";
-import { askOnStage, isVoting, pollTexts, setting, votes } from "./poll.js";
+import { askOnStage, isVoting, pollTexts, setting, turnout, votes } from "./poll.js";
 import { offerSending } from "./sent_runs.js";
 import { ViewSharing } from "./shared_view.js";
 
@@ -297,7 +297,7 @@ export class TeacherScreen {
 
     const all = seated.length;
     let count = t("door.here", {}, here);
-    if (poll) count = t("poll.answered", { votes: poll.votes, all });
+    if (poll) count = turnout(poll, all);
     else if (isSolving) count = t("live.solved", { solved: solvedCount(view), all });
 
     const clients = rows.flatMap(({ name, client }) =>

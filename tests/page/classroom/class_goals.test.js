@@ -69,6 +69,17 @@ test("the class finds that it can't be done, votes on the reason, and sees the c
   await projector.shows("#caption", `${witness} acknowledged`);
 });
 
+test("a second vote counts who has voted again, and afterward everyone whose vote counts", async () => {
+  const week = await newClass({ chapter: "replication", place: 1, step: "guess" });
+  const teacher = await week.teacher();
+  await does(await week.student("Mia"), "vote", { number: 1, choice: 0 });
+  await teacher.shows("#live-count", "1 of 1 answered");
+  await does(teacher, "advance_question", { phase: "voting_again" });
+  await teacher.shows("#live-count", "0 of 1 voted again");
+  await does(teacher, "advance_question", { phase: "answered" });
+  await teacher.shows("#live-count", "1 of 1 answered");
+});
+
 test("the projector says how many actions a puzzle allows", async () => {
   const { week } = await liveAt("puzzle");
   const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);

@@ -37,7 +37,7 @@ class PollView(Struct, frozen=True):
     """The current question: one with a `card`, the prediction in a lesson's `step`, or only a teacher's `text`.
 
     - `choices`: The teacher's texts, or IDs from the card or lesson.
-    - `votes`: How many students have voted in the latest vote.
+    - `votes`: How many students have voted in the open vote. Afterward, how many the `tally` counts.
     - `tally`: Null until the vote has ended. Its `right` and the reason `why` follow in the phase `answered`.
     - `possible`: In that phase, the results that can happen, if the answer is that it depends.
     """
@@ -258,7 +258,7 @@ def _poll_view(poll: Poll) -> PollView:
         step=question.step,
         card=question.card,
         choices=question.choices,
-        votes=len(poll.votes[-1]),
+        votes=len(poll.voters),
         tally=None if poll.is_voting else vote_counts(poll, right),
         why=question.why if shows_answer else None,
         possible=question.possible if shows_answer else (),
@@ -307,7 +307,7 @@ def _node_view(state: ClassState, member: str) -> NodeView | None:
 
 def roster(state: ClassState, here: set[str], raised_hands: Sequence[str], waiting: list[PendingJoin]) -> Roster:
     live = state.live
-    votes = live.poll.votes[-1] if live.poll else {}
+    votes = live.poll.voters if live.poll else ()
     scores = {member: solution.score for member, solution in live.solutions.items()}
     active_ids = here | {*raised_hands, *votes, *scores, *live.copies}
     place_in_line = {member: place for place, member in enumerate(raised_hands)}

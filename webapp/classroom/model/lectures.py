@@ -61,6 +61,11 @@ class Poll(Struct):
         return self.votes[0] | self.votes[-1]
 
     @property
+    def voters(self) -> Collection[str]:
+        """The students who have voted in the open vote. Afterward, all whose choice counts."""
+        return self.votes[-1] if self.is_voting else self.choices
+
+    @property
     def is_voting(self) -> bool:
         return self.phase in ("voting", "voting_again")
 

@@ -233,9 +233,13 @@ def test_the_class_sees_the_votes_and_then_the_answer(hall: Hall) -> None:
         assert (events.keys(), hall.sees(access).poll.tally) == ({"class", "own_view"}, None)
         assert b'"right"' not in msgspec.json.encode(events)
     assert hall.sees(hall.teacher, "roster").tally.right == 0
+    assert hall.sees(anna).poll.votes == 1
 
     hall.teach(RUN_IT, c.AdvanceQuestion("voting_again"))
     assert msgspec.structs.astuple(hall.sees(anna).poll.tally) == ([1, 1, 1, 0], [0, 2, 1, 0], None)
+    # Anna and Cleo haven't voted again, but their first votes count.
+    assert hall.sees(anna).poll.votes == 3
+    assert [row.voted for row in hall.sees(hall.teacher, "roster").rows] == [True] * 3
     # A vote that counted can be resent, but there are no new ones.
     hall.do(ben, c.Vote(1, 0))
     assert hall.refused(anna, c.Vote(1, 0)) == "poll_closed"
