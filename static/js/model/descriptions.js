@@ -6,6 +6,7 @@
  */
 import { hasLeaderQuorum } from "../lib/protocols.js";
 import { clientName, dataText, noteText, sampleText, t, textOr } from "../lib/words.js";
+import { isLoggedAgain } from "./focus.js";
 import { TOMBSTONE } from "./operations.js";
 import { versionLabel } from "./values.js";
 
@@ -104,6 +105,7 @@ export function lineText(timeline, line) {
   const { code, facts } = line.note;
   const cluster = timeline.at("cluster", "cluster", line.at_us);
   if (code === "settings" && hasLeaderQuorum(cluster)) return t("log.copies", {}, Number(facts.w));
+  if (isLoggedAgain(timeline, line)) return t("log.retried", facts);
 
   const staleResult = RESULTS.has(code) && staleText(timeline, String(facts.operation), line.at_us);
   const text = staleResult || noteText(line.note);

@@ -101,7 +101,7 @@ function isMove(timeline, { note: { code, facts }, order }) {
  * Return true if a discarded write isn't lost, because the client has retried it with the new leader.
  * @param {Timeline} timeline @param {LogLine} line
  */
-function isLoggedAgain(timeline, { note: { code, facts }, at_us }) {
+export function isLoggedAgain(timeline, { note: { code, facts }, at_us }) {
   if (code !== "write_lost") return false;
   return timeline.at("record", `${facts.node}/${facts.key}`, at_us)?.write === facts.operation;
 }

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { captionOfBoth, captionText } from "../../../static/js/model/caption.js";
 import { caption } from "../../../static/js/model/caption_parts.js";
+import { lineText } from "../../../static/js/model/descriptions.js";
 import { showIncident, showRun } from "../../support/page/screen.js";
 
 const write = (value, more = {}) => ({ type: "write", client: "A", key: "x", value, ...more });
@@ -267,4 +268,24 @@ test("a transaction whose commit is Unavailable says that it may still happen", 
   screen.seek(48.5);
   screen.shows("#caption .headline", "answers Ada with Unavailable");
   screen.shows("#caption .detail", /^Too few replicas were up to commit/);
+});
+
+test("the log doesn't call a write lost if the new leader has its retry", async () => {
+  const followers = ["n2", "n3", "n4", "n5", "B"];
+  const lastLine = async (retries) => {
+    const { screen } = await openRun(140, [
+      [0, { type: "configure", strategy: "leader", w: 3, retries, timeout_us: 40_000 }],
+      [1, { type: "partition", groups: [["n1", "A"], followers] }],
+      [2, write("apple")],
+      [4, { type: "promote", node: "n2" }],
+      [5, { type: "partition", groups: [["n1"], ["A", ...followers]] }],
+      [110, write("fig", { client: "B", key: "y", via: "n2" })],
+      [120, { type: "heal" }],
+      [125, { type: "gossip" }],
+    ]);
+    const line = screen.timeline.notesBy(Infinity, 100).findLast(({ note }) => note.code === "write_lost");
+    return lineText(screen.timeline, line);
+  };
+  assert.match(await lastLine(0), /so the write is lost/);
+  assert.equal(await lastLine(3), "n1 replaces op1 with its retry, which the leader has.");
 });
