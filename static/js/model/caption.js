@@ -66,7 +66,7 @@ import { gossipCaption } from "./gossip_caption.js";
 import { aboutKept, keptCaption } from "./kept.js";
 import { reads, TOMBSTONE, typeOf } from "./operations.js";
 import { isLocal } from "./quorums.js";
-import { aboutDrops, rebalancingCaption, repairedBy } from "./transfer_caption.js";
+import { aboutDrops, aboutOtherHints, rebalancingCaption, repairedBy } from "./transfer_caption.js";
 import { valuesText } from "./values.js";
 
 /** Notes that say what an operation does about a node that doesn't answer. */
@@ -863,7 +863,8 @@ function noteCaption(picture, note, suggests) {
   if (note.code === "settings" && hidesThreshold) return captionFromText(t("caption.settings"));
   if (note.code === "settings" && hasLeaderQuorum(cluster)) return captionFromText(t("log.copies", {}, cluster.w));
   const disks = t(picture.nodes.some(hasData) ? "caption.disks.kept" : "caption.disks.empty");
-  return captionFromText(sentenceOf(note, { standing: whoIsBehind(picture), disks }));
+  const standing = joinSentences([...aboutOtherHints(picture, note), whoIsBehind(picture)]);
+  return captionFromText(sentenceOf(note, { standing, disks }));
 }
 
 /** Make a text's first sentence the headline, and the rest the detail. @param {string} text */

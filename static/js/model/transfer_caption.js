@@ -1,6 +1,7 @@
 /**
  * What captions say about transfers: data that has moved, copies that are dropped, and read repairs.
  *
+ * @import { NoteState } from "../wire.js"
  * @import { Caption } from "./caption_parts.js"
  * @import { Picture, TransferView } from "./picture_types.js"
  */
@@ -44,6 +45,15 @@ export function rebalancingCaption(picture) {
 export function aboutDrops(picture) {
   const { scope, transfers } = transfersOf(picture, "drop");
   return aboutNodes(`caption.drops.${scope}`, targetsOf(transfers));
+}
+
+/** Name the key's other hints that have arrived, since a note only has one. @param {Picture} picture @param {NoteState} note */
+export function aboutOtherHints({ transfers, key }, { code, facts }) {
+  if (code !== "hint_delivered") return [];
+  return transfers
+    .filter(({ cause, values, target }) => cause === "hint" && values.length && target !== facts.target)
+    .slice(-SOURCES_MAX)
+    .map(({ source, target }) => t("note.hint_delivered", { node: source, target, key }));
 }
 
 /** Return the nodes that have stored a read's repair. @param {Picture} picture @param {string} read its ID */

@@ -289,3 +289,14 @@ test("the log doesn't call a write lost if the new leader has its retry", async 
   assert.match(await lastLine(0), /so the write is lost/);
   assert.equal(await lastLine(3), "n1 replaces op1 with its retry, which the leader has.");
 });
+
+test("a caption names each hint that has arrived", async () => {
+  const { says } = await openRun(110, [
+    [0, { type: "configure", n: 3, w: 3, r: 1, sloppy: true }],
+    [1, crash("n1")],
+    [1, crash("n2")],
+    [2, write("apple")],
+    [30, { type: "restart_all" }],
+  ]);
+  says(109, "n3 delivered its hint to n1", /^n5 delivered its hint for x to n2\. No node is behind\.$/);
+});

@@ -692,7 +692,7 @@ const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_deliver
   caption.note.steps_down caption.note.campaigns caption.note.votes note.promoted note.node_joins note.follower_leaves note.link_cut note.link_faulty
   note.link_restored note.speculates note.keeps_hint note.no_hint caption.no_hint note.nothing_to_purge
   note.repair_begins note.repair_done note.repair_fails note.hint_expired note.expired note.purged note.value_returns
-  note.tombstone_omitted note.repair_refused`;
+  note.tombstone_omitted note.repair_refused note.hint_delivered`;
 for (const code of NAMES_ONLY.split(/\s+/)) CLAIMS[code] = exist;
 for (const rule of ["some_asks", "some_calls", "back"]) CLAIMS[`caption.round.${rule}`] = exist;
 for (const fault of ["cut", "lost", "down", "frozen"])
