@@ -360,3 +360,10 @@ def test_what_if_keeps_the_lessons_view_and_the_class_follows_the_tab_in_front(s
         teacher.evaluate("dispatchEvent(new Event('focus'))")
         hall.press("Turn the projector back on")
         expect(projector.locator(".ring svg")).to_be_visible()
+
+
+def test_a_puzzle_fits_below_its_notes_while_students_try(server: Server, open_page: Open) -> None:
+    with hall_at(server, open_page, "replication", 2, "puzzle") as hall:
+        offers(hall.teacher, "Show the lesson’s way")
+        expect(hall.teacher.locator("#panel .goal:visible")).to_be_in_viewport(ratio=1)
+        assert hall.teacher.locator("#panel").evaluate("(panel) => panel.scrollHeight - panel.clientHeight") == 0
