@@ -295,7 +295,7 @@ class StudentData:
         return self.without_name(text)[:length_max]
 
     def erased_from_room(self, entry: Entry, scenario: str) -> Entry:
-        """Return the entry of a room's log without the student's data. The run continues in the same way."""
+        """Return the entry of a room's log without the student's data."""
         if entry.actor in self._member_ids:
             own = structs.replace(change_value(entry, lambda _: self._pseudonym), actor=NOBODY)
             return self._erased_from_command(own, scenario, is_own=True)

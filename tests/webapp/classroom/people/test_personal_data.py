@@ -9,7 +9,7 @@ import msgspec
 import pytest
 from itsdangerous import URLSafeSerializer
 
-from engine.model.commands import CompareAndSet, EnterLine, Read, Write
+from engine.model.commands import CompareAndSet, Configure, EnterLine, Read, Write
 from engine.model.outcomes import Refused
 from tests.support.assignments import EXERCISE, ITEMS
 from tests.support.classroom import Class, Person, call, code_of, new_class, post
@@ -145,6 +145,21 @@ def test_a_name_is_erased_from_a_key_whoever_uses_it(hall: Hall, operation: Read
     item = msgspec.to_builtins(hall.state.coursework.chapters[chapter].items[0])
     assert item["operation"]["key"] == "student-1_student-1"
     assert "zelda" not in str(unpack(item["packed"]))
+
+
+def test_a_class_can_go_on_if_an_erased_key_has_moved_to_other_replicas(hall: Hall) -> None:
+    zelda = hall.join("Zelda Quux")
+    hall.teach(SANDBOX, c.SetMode("together"))
+    hall.submit(Configure(n=3, w=2, r=2))
+    hall.site.rooms.submit(hall.place(zelda), zelda.actor, Write("A", "zelda", "fig"))
+    hall.submit(Read("B", "zelda", read_from="n2"))
+    hall.erase(zelda.actor)
+    hall.restart()
+    with pytest.raises(Refused, match="log_outdated"):
+        hall.submit(Read("B", "x"))
+    hall.teach(SANDBOX)
+    hall.submit(Read("B", "x"))
+    assert b"zelda" not in stored(hall).lower()
 
 
 def test_a_name_is_erased_from_a_consoles_lines_but_a_lessons_own_rows_stay(hall: Hall) -> None:
