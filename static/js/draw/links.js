@@ -205,9 +205,9 @@ function refusedMark({ source, target }, route, { picture, layout }) {
   const isFirst = picture.trails.find((trail) => trail.isRefused && trail.target === target)?.source === source;
   // Below coordinators, the lane is low, and other paths run across it.
   const hasWords = isFirst && route.band === "lane" && !layout.footHeight && width >= BAR_LABEL_ROOM;
-  // Messages would cross the words on a small stage, and so would those of another client.
-  const isOtherWaiting = picture.clients.some(({ id, operation }) => id !== source && operation?.outcome === "pending");
-  const givesWay = isOtherWaiting || layout.density !== "roomy";
+  // Messages would cross the words on a small stage. So would those of another client, even after its OK or FAIL.
+  const isOtherActive = picture.clients.some(({ id, operation }) => id !== source && operation);
+  const givesWay = isOtherActive || layout.density !== "roomy";
   const words = label(
     "",
     hasWords ? [t("stage.refused"), ""] : "",

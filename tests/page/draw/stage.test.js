@@ -395,3 +395,11 @@ test("a rare mark is only loaded for a picture that needs it, and then drawn", a
     assert.ok(stage.layers.get(layer).childElementCount > 0 && !stage.isLoading, layer);
   }
 });
+
+test("“no connection” gives way to another client's messages, which can outlast its operation", async () => {
+  const refusedWrite = [...["n3", "n4", "n5"].map((node) => [20, { type: "crash", node }]), [30, WRITE]];
+  const givesWay = async (commands) =>
+    (await showRun(60, commands)).all("#stage .trail.refused text").map((text) => text.closest(".in-lane") !== null);
+  assert.deepEqual(await givesWay(refusedWrite), [false, false, false]);
+  assert.deepEqual(await givesWay([[0, { type: "read", client: "B", key: "x" }], ...refusedWrite]), [true, true, true]);
+});
