@@ -39,7 +39,7 @@ test("all screens have the same headline and counts, and only the teacher has th
   );
 });
 
-test("a student can only step forward in the past, and the buttons show that", async () => {
+test("for a student, Step and » are disabled while the cluster is live", async () => {
   const disabled = () => student.all("#time-more :disabled").map((control) => control.id);
   await until(() => student.app.playhead.isLive);
   assert.deepEqual(disabled(), ["step", "turn-on", "speed"]);

@@ -55,7 +55,7 @@ function drawnSize(element) {
 
 /** Return true if a box or the window's side cuts a text off. Text that one can scroll to isn't cut off. */
 function isCut(element, bounds, size) {
-  // The space-time diagram draws little more than what's in view. Scrolling draws the rest.
+  // The space-time diagram clips what's out of view, and draws it again when you scroll there.
   const view = element.closest(".st-scroll")?.getBoundingClientRect();
   if (view && sharedWidth(view, bounds) <= 0) return false;
   for (const box of boxesAround(element)) {
