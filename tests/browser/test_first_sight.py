@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.layout import WINDOWS, window
-from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.browser.pages import DESKTOP, PHONE, Open, laid_out
 from tests.support.server import Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -22,6 +22,8 @@ def out_of_sight(page: Page, *selectors: str) -> dict[str, list[str]]:
     found = {}
     for size in WINDOWS:
         page.set_viewport_size(window(size))
+        # A page only learns its new size before the next frame, and then moves its card.
+        laid_out(page)
         found[size] = page.evaluate(_OUT_OF_SIGHT, list(selectors))
     return {size: missing for size, missing in found.items() if missing}
 
@@ -33,6 +35,19 @@ def test_the_sandbox_shows_its_cluster_its_time_and_its_starting_points(server: 
 
     page.click("#stage g.node[data-node=n1] .body", force=True)
     assert out_of_sight(page, "#stage", "#inspector-close", "#inspector-body .button") == {}
+
+
+def test_a_card_is_in_the_same_place_whatever_the_window_was_before(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox, DESKTOP)
+    page.click("#stage g.node[data-node=n1] .body", force=True)
+    page.wait_for_selector("#inspector-body .button")
+    boxes = []
+    for size_before in ("1366x650", "390x664"):
+        for size in (size_before, "844x390"):
+            page.set_viewport_size(window(size))
+            laid_out(page)
+        boxes.append(page.locator("#inspector").bounding_box())
+    assert boxes[0] == boxes[1]
 
 
 def test_a_phone_can_start_a_class_from_the_sandbox(server: Server, open_page: Open) -> None:
@@ -48,6 +63,7 @@ def test_the_home_page_shows_its_first_button_and_each_figure_fits(server: Serve
 
     for size in WINDOWS:
         page.set_viewport_size(window(size))
+        laid_out(page)
         tallest = max(page.locator("figure").evaluate_all("figures => figures.map((figure) => figure.offsetHeight)"))
         contents_bar = page.locator("#essay-contents > summary").evaluate("summary => summary.offsetHeight")
         assert tallest + contents_bar <= window(size)["height"], size

@@ -275,8 +275,12 @@ def test_the_class_returns_from_what_if_and_the_sandbox_after_a_reload_and_a_cra
         faster(teacher)
         hall.press("Write")
         offers(teacher, "Crash")
-        for node in ("n4", "n5"):
+        for node in ("n4", "n5", "n1"):
             teacher.click(f"[data-switch={node}]")
+        # That's one too many, and no write can finish the step.
+        expect_down("n1", "n4", "n5")
+        hall.press("Undo")
+        expect_down("n4", "n5")
         hall.press_until("Run it")
         phone.get_by_role("radio", name="Yes. The other").check()
         expect(teacher.locator("#live-count")).to_have_text("1 of 1 answered")

@@ -239,6 +239,7 @@ export class LiveLesson {
     if (move) return [move, onward];
     if (card.isWaiting) return [this.waiting(this.app.playhead.isPaused)];
     if (course.step.is_goal) return this.atGoal(coach);
+    if (coach.hasMissed) return [{ label: t("frame.undo"), go: () => coach.undo() }];
     if (coach.button.hidden) return [onward];
     if (coach.button.getAttribute("aria-disabled") === "true") return [this.waiting(coach.state.isPaused, coach.label)];
     return [{ label: coach.label, go: () => coach.press() }];

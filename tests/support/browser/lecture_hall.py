@@ -13,6 +13,8 @@ from tests.support.classroom import Class, Person
 
 LAPTOP = {"width": 1366, "height": 650}
 PROJECTOR = {"width": 1280, "height": 720}
+# More than any lesson needs.
+PRESSES_MAX = 40
 
 # No one can scroll a projector.
 _FITS = """() => document.documentElement.scrollWidth <= innerWidth
@@ -135,7 +137,10 @@ class LectureHall(ExitStack):
     def press_until(self, label: str) -> None:
         """Press the large button, whatever it says, until it has this label."""
         button = self.teacher.locator("#live-next[aria-disabled=false]")
-        while label not in button.inner_text():
+        pressed: list[str] = []
+        while label not in (offered := button.inner_text()):
+            assert len(pressed) < PRESSES_MAX, pressed
+            pressed.append(offered)
             self.teacher.keyboard.press("Space")
             painted(self.teacher)
 

@@ -29,10 +29,13 @@ export class Anchor {
     this.placement = null;
     /** Finds the thing on screen. @type {() => Box} */
     this.findThing = () => new DOMRect();
-    new ResizeObserver(() => this.place()).observe(card);
+    const observer = new ResizeObserver(() => this.place());
+    observer.observe(card);
+    // The stage moves its things in its own observer, after this event. A new observation is reported after that.
     const placeAgain = () => {
       this.placement = null;
-      this.place();
+      observer.disconnect();
+      observer.observe(card);
     };
     addEventListener("resize", placeAgain);
     addEventListener("scroll", placeAgain, { passive: true });
