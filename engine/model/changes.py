@@ -850,6 +850,15 @@ def with_full_states(
             yield Change(change.at_us, state.of, change.id, latest[change.id])
 
 
+def is_logged_again(note: NoteState, moment: Iterable[Change]) -> bool:
+    """Return True if a discarded write isn't lost, because the same moment brings its retry from the new leader."""
+    if note.code != "write_lost":
+        return False
+    discarded = note.facts["node"], note.facts["operation"]
+    records = (change.fields for change in moment if isinstance(change.fields, RecordState))
+    return any((record.node, record.write) == discarded for record in records)
+
+
 def operations_in(changes: Iterable[Change]) -> dict[str, OperationState]:
     """Return the last state of each operation by its ID, in the order in which they first appear."""
     full_changes = with_full_states(changes)

@@ -5,6 +5,7 @@ import re
 import sys
 from collections.abc import Callable, Iterable
 from functools import partial
+from itertools import groupby
 from pathlib import Path
 from string import ascii_uppercase
 from typing import get_args
@@ -41,6 +42,7 @@ from engine.model.changes import (
     SessionState,
     StaleReadState,
     VerdictState,
+    is_logged_again,
     operations_in,
 )
 from engine.model.commands import Configure, OperationCommand
@@ -202,15 +204,27 @@ def _print_changes(changes: Iterable[Change]) -> None:
 def print_run(changes: Iterable[Change]) -> None:
     """Print the narration of a run, and then the table of its operations."""
     operations: dict[str, OperationState] = {}
-    for change in changes:
-        if isinstance(change.fields, NoteState):
-            click.echo(f"{change.at_us / 1000:12.3f} ms  {narrate(change.fields.code, change.fields.facts)}")
-        elif isinstance(change.fields, LineState):
-            for text in _console_texts(change.fields):
-                click.echo(f"{change.at_us / 1000:12.3f} ms  {text}")
-        operations |= operations_in([change])
+    for at_us, changes_then in groupby(changes, key=lambda change: change.at_us):
+        moment = list(changes_then)
+        for change in moment:
+            for text in _texts_of(change, moment):
+                click.echo(f"{at_us / 1000:12.3f} ms  {text}")
+            operations |= operations_in([change])
     if operations:
         click.echo("\n".join(["", sentence("operations.title"), *aligned(run_rows(operations.values()))]))
+
+
+def _texts_of(change: Change, moment: list[Change]) -> list[str]:
+    """Return the lines about one of a moment's changes."""
+    match change.fields:
+        case NoteState() as note if is_logged_again(note, moment):
+            return [sentence("log.retried", note.facts)]
+        case NoteState() as note:
+            return [narrate(note.code, note.facts)]
+        case LineState() as line:
+            return _console_texts(line)
+        case _:
+            return []
 
 
 def _console_texts(line: LineState) -> list[str]:

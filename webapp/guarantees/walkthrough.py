@@ -20,6 +20,7 @@ from engine.model.changes import (
     OperationState,
     RecordState,
     StaleReadState,
+    is_logged_again,
     with_full_states,
 )
 from engine.model.operations import OPERATION_TYPES, reads, writes
@@ -181,8 +182,12 @@ class _Narrator:
 
 
 def _notes_to_mention(changes: list[Change]) -> list[NoteState]:
-    """Return a moment's notes, except the restart of a wiped node. That isn't back "with the data on its disk"."""
+    """Return a moment's notes, except those whose sentence would be false.
+
+    A wiped node isn't back "with the data on its disk", and a write isn't lost if its retry has arrived.
+    """
     notes = [change.fields for change in changes if isinstance(change.fields, NoteState)]
+    notes = [note for note in notes if not is_logged_again(note, changes)]
     wiped_nodes = {note.facts["node"] for note in notes if note.code == "disk_lost"}
     return [note for note in notes if not (note.code == "node_up" and note.facts["node"] in wiped_nodes)]
 

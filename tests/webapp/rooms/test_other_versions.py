@@ -147,6 +147,6 @@ def test_a_room_of_this_engine_with_a_command_that_is_refused_now_names_it(
     for attempt in ways_to_replay(site):
         with pytest.raises(Refused, match="log_outdated") as raised:
             attempt()
-        assert reason in explain(raised.value).partition("command 3 is refused now")[2]
+        assert reason in explain(raised.value).partition("Command 3 is refused now")[2]
     # With an owner, it would never expire.
     assert (site.count("rooms"), site.store.entries("old"), site.store.owner_of("old")) == (1, entries, None)
