@@ -7,7 +7,9 @@ import argparse
 import tempfile
 import time
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from functools import partial
+from itertools import batched
 from pathlib import Path
 from typing import Any
 
@@ -19,6 +21,8 @@ from tests.support.deployment.visitors import Visitor
 SETTLED_WITHIN_S = 120.0
 # Each command changes its room, so without faults, viewers get news this often.
 ACTS_EVERY_S = 0.25
+# All visitors have one address. About 2,000 commands in each room would use up its share of a worker's memory.
+ROUNDS_PER_DRILL = 5
 
 
 class Drill:
@@ -95,33 +99,35 @@ class Drill:
         self.site.workers[sign].kill()
 
     def bring_back(self, sign: str) -> None:
-        """Restart a worker. It takes over its rooms with the next request for them."""
-        self.site.workers[sign].start()
-        self.site.wait_for(sign)
-        self.move(sign)
+        """Restart a worker, and open each of its rooms. The room moves there, and everyone follows."""
+        # Note these first, because anyone who reconnects from now on moves their room, too.
+        lines_before = {visitor: visitor.lines for visitor in self.visitors if visitor.room.startswith(sign)}
+        by_room = {visitor.room: visitor for visitor in lines_before}
+        with self.site.store() as store:
+            owners_before = {None, *(store.owner_of(visitor.room) for visitor in self.visitors)}
+            self.site.workers[sign].start()
+            self.site.wait_for(sign)
+
+            def opens_there(visitor: Visitor) -> bool:
+                """Return False if the proxy chose the other worker, as it does while a health check is late."""
+                self._look_with(visitor)
+                return store.owner_of(visitor.room) not in owners_before
+
+            for visitor in by_room.values():
+                self.until(partial(opens_there, visitor))
+        self.until(lambda: all(visitor.lines > lines for visitor, lines in lines_before.items()))
+
+    def _look_with(self, visitor: Visitor) -> None:
+        """Open a visitor's room on another connection, until its first frame."""
+        looking = Visitor(self.site, visitor.room, token=visitor.token, class_id=visitor.class_id)
+        looking.start()
+        self.until(lambda: bool(looking.heard))
+        looking.leave()
+        assert looking.faults == []
 
     def route(self, *, all_to_b: bool) -> None:
         """Change the routes. Everyone reconnects, and brings the rooms along."""
         self.site.proxy.reload(self.site.routed(all_to_b=all_to_b))
-
-    def move(self, sign: str) -> None:
-        """Open each room through the other worker. The room moves there, and everyone follows."""
-        with self.site.store() as store:
-            for room in {visitor.room for visitor in self.visitors if visitor.room.startswith(sign)}:
-                there = [visitor for visitor in self.visitors if visitor.room == room]
-                before = store.owner_of(room), [visitor.lines for visitor in there]
-                looking = Visitor(self.site, room, token=there[0].token, class_id=there[0].class_id)
-                looking.start()
-                self.visitors.append(looking)
-                self.until(
-                    lambda room=room, there=there, before=before: (
-                        store.owner_of(room) != before[0]
-                        and all(visitor.lines > lines for visitor, lines in zip(there, before[1], strict=True))
-                    )
-                )
-                self.visitors.remove(looking)
-                looking.leave()
-                assert looking.faults == []
 
     def round(self) -> None:
         for sign in "ab":
@@ -146,25 +152,29 @@ class Drill:
             return check_rooms(store, self.visitors)
 
 
+def run_rounds(site: TwoWorkers, numbers: Iterable[int]) -> None:
+    """Run these rounds with new rooms, check their logs, and print the figures."""
+    drill = Drill(site, rooms=5)
+    for number in numbers:
+        print(f"Round {number}", flush=True)
+        drill.round()
+    commands = drill.end()
+    refusals = sum((visitor.refusals for visitor in drill.visitors), Counter[str]())
+    accepted = sum(len(visitor.promises) for visitor in drill.visitors)
+    doubtful = sum(len(visitor.doubtful) for visitor in drill.visitors)
+    worst_s = max(silence_s for _, silence_s in drill.silences)
+    print(f"{accepted} commands were accepted, and are in the logs, which have {commands}.")
+    print(f"To {doubtful} no answer came.")
+    print(f"Refused: {dict(refusals)}. Longest silence: {worst_s:.2f} s.")
+
+
 def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=10)
     rounds = parser.parse_args(arguments).rounds
     with tempfile.TemporaryDirectory() as folder, TwoWorkers(Path(folder)).running() as site:
-        drill = Drill(site, rooms=5)
-        for number in range(1, rounds + 1):
-            print(f"Round {number}", flush=True)
-            drill.round()
-        commands = drill.end()
-        refusals = sum((visitor.refusals for visitor in drill.visitors), Counter[str]())
-        accepted = sum(len(visitor.promises) for visitor in drill.visitors)
-        doubtful = sum(len(visitor.doubtful) for visitor in drill.visitors)
-        worst: dict[str, float] = {}
-        for name, silence_s in drill.silences:
-            worst[name] = max(silence_s, worst.get(name, 0.0))
-        print(f"{accepted} commands were accepted, and are in the logs, which have {commands}.")
-        print(f"To {doubtful} no answer came.")
-        print(f"Refused: {dict(refusals)}. Longest silence: {max(worst.values()):.2f} s.")
+        for numbers in batched(range(1, rounds + 1), ROUNDS_PER_DRILL, strict=False):
+            run_rounds(site, numbers)
         for worker in site.workers.values():
             assert "Traceback" not in worker.errors, worker.errors
 
