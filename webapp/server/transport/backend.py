@@ -24,6 +24,8 @@ BACKLOG = 4_096
 CONNECTIONS_MAX = 10_000
 # How much of a WebSocket's message to read at a time.
 READ_BYTES = 16_384
+# For each file of a connection. Python's default is 128 kB, and a WebSocket keeps its buffers without using them.
+BUFFER_BYTES = 2_048
 
 
 class CannotServe(Exception):

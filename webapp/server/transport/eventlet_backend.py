@@ -52,7 +52,7 @@ from flask_socketio import SocketIO  # noqa: E402
 
 from webapp.server import CONNECTION  # noqa: E402
 from webapp.server.limits.tcp import LimitedReader, TcpConnection  # noqa: E402
-from webapp.server.transport.backend import CONNECTIONS_MAX, READ_BYTES, Opened, reserve  # noqa: E402
+from webapp.server.transport.backend import BUFFER_BYTES, CONNECTIONS_MAX, READ_BYTES, Opened, reserve  # noqa: E402
 
 # Too many files are open. Wait until a connection closes.
 _FULL = (errno.EMFILE, errno.ENFILE)
@@ -86,9 +86,8 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
     _connect_directly(socketio)
 
     class EventletHandler(eventlet.wsgi.HttpProtocol):
-        # A WebSocket keeps both buffers, and uses neither.
-        rbufsize = 2_048
-        wbufsize = 2_048
+        rbufsize = BUFFER_BYTES
+        wbufsize = BUFFER_BYTES
 
         def __init__(self, connection: Any, server: Any) -> None:
             address, socket, _ = connection

@@ -4,6 +4,7 @@ import gevent.monkey
 
 gevent.monkey.patch_all()
 
+import io  # noqa: E402
 import threading  # noqa: E402
 from collections.abc import Callable  # noqa: E402
 from contextlib import suppress  # noqa: E402
@@ -20,7 +21,7 @@ from wsproto.utilities import LocalProtocolError, generate_accept_token  # noqa:
 
 from webapp.server import CONNECTION  # noqa: E402
 from webapp.server.limits.tcp import LimitedReader  # noqa: E402
-from webapp.server.transport.backend import READ_BYTES, Opened, reserve  # noqa: E402
+from webapp.server.transport.backend import BUFFER_BYTES, READ_BYTES, Opened, reserve  # noqa: E402
 
 
 def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opened) -> Callable[[], None]:
@@ -29,9 +30,13 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
     eio._async = {**eio._async, "websocket": _WebSocket}
 
     class GeventHandler(gevent.pywsgi.WSGIHandler):
+        def __init__(self, socket: Any, address: Any, server: Any) -> None:
+            super().__init__(socket, address, server)
+            self.rfile: Any = io.BufferedReader(self.rfile.detach(), BUFFER_BYTES)
+
         def handle(self) -> None:
             with opened(self.client_address, self.socket) as self._tracked, suppress(OSError):
-                self.rfile: Any = LimitedReader(self.rfile, self._tracked)
+                self.rfile = LimitedReader(self.rfile, self._tracked)
                 super().handle()
 
         def get_environ(self) -> WSGIEnvironment:

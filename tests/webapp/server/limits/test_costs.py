@@ -44,6 +44,19 @@ def metric(server: Server, name: str) -> float:
 
 
 @pytest.mark.slow
+def test_a_connection_has_no_large_buffer(server: Server) -> None:
+    count = 400
+    process = psutil.Process(server.pid)
+    assert fetch(server, "healthz").status == 200
+    # A buffer only becomes resident once a client fills it.
+    before = process.memory_info().vms
+    with ExitStack() as connections:
+        for _ in range(count):
+            assert connections.enter_context(begin(server, "GET /healthz")).recv(1)
+        assert (process.memory_info().vms - before) / count < 64_000
+
+
+@pytest.mark.slow
 def test_a_job_ends_before_its_first_line_if_its_visitor_leaves(server: Server) -> None:
     path = "scenarios/five-masters/history"
     assert fetch(server, path).status == 200
