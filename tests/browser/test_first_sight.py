@@ -22,7 +22,7 @@ def out_of_sight(page: Page, *selectors: str) -> dict[str, list[str]]:
     found = {}
     for size in WINDOWS:
         page.set_viewport_size(window(size))
-        # A page only learns its new size before the next frame, and then moves its card.
+        # The card only moves with the next frame.
         laid_out(page)
         found[size] = page.evaluate(_OUT_OF_SIGHT, list(selectors))
     return {size: missing for size, missing in found.items() if missing}

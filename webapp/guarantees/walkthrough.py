@@ -182,7 +182,7 @@ class _Narrator:
 
 
 def _notes_to_mention(changes: list[Change]) -> list[NoteState]:
-    """Return a moment's notes, except those whose sentence would be false.
+    """Return a moment's notes, except those that would be false.
 
     A wiped node isn't back "with the data on its disk", and a write isn't lost if its retry has arrived.
     """

@@ -31,7 +31,7 @@ export class Anchor {
     this.findThing = () => new DOMRect();
     const observer = new ResizeObserver(() => this.place());
     observer.observe(card);
-    // The stage moves its things in its own observer, after this event. A new observation is reported after that.
+    // On a resize, the stage moves its nodes after this event. Observing the card again places it after that.
     const placeAgain = () => {
       this.placement = null;
       observer.disconnect();
