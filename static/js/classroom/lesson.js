@@ -94,6 +94,12 @@ class ClassCard extends Card {
     if (this.course.isWatching) this.frame.showButtons(false);
   }
 
+  /** @override After a miss, the teacher's large button says Undo. Hiding this one would move it under the pointer. */
+  showBack() {
+    super.showBack();
+    if (this.mayGo) this.back.classList.remove("primary");
+  }
+
   /** @override The class decides where the page is, and the address doesn't. */
   follow() {}
 

@@ -83,7 +83,9 @@ export class Remote {
     // In the picture, the arrow steps through the run. In a toolbar, it leads to the next control.
     const isArrowTaken =
       key === "ArrowRight" && target instanceof Element && target.closest(".world, [data-tab-stop]") !== null;
-    const isLeftByClick = this.hasClicked && target instanceof Element && target.matches("button, summary");
+    // A node also gets the focus when its switch goes away.
+    const pressable = key === " " ? "button, summary, [role=button]" : "button, summary";
+    const isLeftByClick = this.hasClicked && target instanceof Element && target.matches(pressable);
     const isFree = key.startsWith("Page") || isLeftByClick || !(usedBy(target, key) || isArrowTaken);
     // Page Up couldn't take back this slip on a presenter's remote.
     const isRisky = name === "next" && key !== " " && this.moves.next?.isFinal;

@@ -19,7 +19,7 @@ import { hasLastingPause, loadAttempt, loadStory, storeAttempt, storeStory } fro
 import { Board } from "./board.js";
 import { LessonClock } from "./clock.js";
 import { activityOf, isChangingRoom, mayRewind, START, sentBy, transition } from "./coach.js";
-import { detourOf, needsUndo } from "./detours.js";
+import { detourOf, isOnCourse, needsUndo } from "./detours.js";
 import { Ending } from "./ending.js";
 import { showNumbers } from "./experiment.js";
 import { factsOf, isMet } from "./facts.js";
@@ -185,7 +185,7 @@ export class CoachView {
     if (this.help.advice?.type === "undo") return true;
     // With unlimited tries, a miss is no reason to go back.
     if (facts.step.is_goal && !facts.step.actions) return facts.nearMiss !== undefined && this.advice.type === "undo";
-    if (facts.nearMiss) return true;
+    if (facts.nearMiss) return facts.step.is_goal || !isOnCourse(state, facts);
     if (facts.step.kind !== "puzzle") return needsUndo(detourOf(state, facts));
     return state.sent.length >= facts.step.actions && !this.isPuzzleBusy(facts);
   }
@@ -548,7 +548,7 @@ export class CoachView {
     const isOffered = isOpen && !step.is_goal;
     if (!isOffered && document.activeElement === button)
       byId("lesson-next", HTMLElement).focus({ preventScroll: true });
-    const move = isOffered && Array.isArray(offer) ? offer : [];
+    const move = isOffered && Array.isArray(offer) && !this.hasMissed ? offer : [];
     // In the past, the controls are those for that moment, because that's where a move would be made.
     const { task, movesLeft, best } = this.factsOnScreen;
     const nextMove = this.moment_us < Infinity ? (movesLeft[0] ?? []) : move;

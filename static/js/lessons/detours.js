@@ -25,5 +25,14 @@ export function detourOf({ sent, hasStrayed }, { step, task, isBusy, movesLeft }
   return laterTasks.some((later) => isAmong(step.moves[later])) ? "too_early" : "other_move";
 }
 
+/**
+ * Whether the task is still the way on: the last move was only early, or it's the right one and still in progress.
+ * @param {CoachState} state @param {CoachFacts} facts
+ */
+export function isOnCourse(state, facts) {
+  const isDoingTask = facts.isBusy && state.sent.at(-1)?.isAsked === true;
+  return isDoingTask || detourOf(state, facts) === "too_early";
+}
+
 /** Whether a detour's text asks for Undo. After an early move, the task is still the way on. @param {Detour | null} detour */
 export const needsUndo = (detour) => detour === "other_move" || detour === "stuck";

@@ -305,3 +305,21 @@ test("the teacher takes Paxos round by round, and time stops in each", async () 
   await until(() => !teacher.app.playhead.pace.running);
   assert.equal(teacher.app.run.timeline.at("goal", "taken", Infinity)?.done_us, null);
 });
+
+test("after one crash too many, Space is the large button's Undo, even if a click has left the focus on a node", async () => {
+  const week = await newClass({ chapter: "replication", place: 1, step: "write" });
+  const teacher = await week.teacher();
+  await hurry(teacher);
+  await pressLarge(teacher, "Write");
+  await teacher.shows("#live-next[aria-disabled=false]", "Crash");
+  await Promise.all(["n4", "n5", "n1"].map((node) => teacher.app.actions.send(crash(node))));
+  await teacher.shows("#live-next[aria-disabled=false]", "Undo");
+  await teacher.reads("#lesson-back:not(.primary)", "Undo");
+
+  const node = teacher.one("#stage g.node[data-node=n1]");
+  node.dispatchEvent(new teacher.window.Event("pointerdown", { bubbles: true }));
+  node.focus();
+  teacher.key(" ");
+  await teacher.shows("#live-next[aria-disabled=false]", "Write “pear”");
+  assert.equal(teacher.app.selection.thing, null);
+});

@@ -81,6 +81,7 @@ test("Undo takes back moves with their check marks and feedback, also after a re
   assert(!coachOf(page).hasMissed);
   await act(page, crash("n3"));
   await until(() => coachOf(page).hasMissed && page.all(".near").length);
+  await page.gone("#stage [data-next-move]");
 
   await page.goto("lessons/five-masters");
   await page.press("#lesson-back.primary", "Undo");
@@ -94,6 +95,19 @@ test("Undo takes back moves with their check marks and feedback, also after a re
   await Promise.all(Array.from({ length: 4 }, () => coachOf(page).undo()));
   await until(() => !page.document.querySelector(".task.met"));
   assert.deepEqual([await logged(page), coachOf(page).canUndo], [[], false]);
+});
+
+test("after a read that was only early, the lesson answers it, and still points at the write", async () => {
+  const page = await openAt("one-leader", "order");
+  await act(page, READ);
+  await page.shows(".near", "The read found nothing");
+  await page.shows("#stage [data-next-move]", "Write");
+  await page.reads("#lesson-back:not(.primary)", "Undo");
+
+  await page.command({ type: "set_speed", speed: 0.0001 });
+  await page.app.actions.send(write("pear"));
+  await until(() => coachOf(page).facts.isBusy);
+  assert(!coachOf(page).hasMissed);
 });
 
 test("without a connection, Undo and the other moves are disabled, and Back isn't", async () => {
