@@ -192,6 +192,10 @@ class Benchmark:
         return Counter(outcomes)
 
     def route(self, route: str) -> None:
+        if "<content_id>" in route:
+            # A new server has no overlay, because it isn't stored.
+            shown = self.large.send("POST /classes/<class_id>/overlays", self.large.known.token)
+            self.large.overlay = shown.json()["id"]
         if route.startswith("GET"):
             # A new process first has to compile a page's templates, whatever the class.
             self.small.send(route, self.small.token_for(route), cookies=self.small.session)

@@ -47,6 +47,9 @@ _INDIRECT = {
     "GET /staleness", "POST /lti/launch", "POST /lti/teacher",
 }  # fmt: skip
 
+_ITEMS = [*ITEMS, TICKETS_ITEM, {"kind": "question", "name": "ring_walk"}, OWN_LESSON]
+# The routes that only take one kind of item, with its key.
+_KEYS = {"tickets": TICKETS, "worksheets": "question-ring_walk"}
 _ARGUMENTS = {"inspect": "?node=n1", "ring": "?key=x", "staleness": "?room=<room>&trials=10"}
 
 # A valid value for each field that a command requires.
@@ -173,7 +176,7 @@ class FullClass:
         self.session = session
         created = site.send("POST", "/classes", json={"title": "Quorums"}, cookies=session).json()
         self.known = known = Class(server, created["class_id"], created["code"], created["token"])
-        known.add_chapter(*ITEMS, TICKETS_ITEM, OWN_LESSON)
+        known.add_chapter(*_ITEMS)
         known.do("assign", chapter=CHAPTER, due_ms=now_ms() + 86_400_000)
         known.go_live()
         self.overlay = known.ask("POST", "overlays", {"content": CHART})["id"]
@@ -203,7 +206,7 @@ class FullClass:
             "lecture": "1",
             "content_id": self.overlay,
             "number": "1",
-            "key": TICKETS if "/tickets/" in rule else key,
+            "key": next((own_key for part, own_key in _KEYS.items() if f"/{part}/" in rule), key),
             **dict.fromkeys(("chapter", "chapter_id"), CHAPTER),
             **dict.fromkeys(("room", "room_id", "run_id"), self.stage),
         }
@@ -222,7 +225,7 @@ class FullClass:
             "members": {"code": self.known.code, "name": "Annabel", "returning": True},
             "commands": {"command": {"type": "rename_class", "title": "Mine"}},
             "chapters": chapter_of(*ITEMS),
-            "<chapter_id>": chapter_of(*ITEMS, TICKETS_ITEM, OWN_LESSON),
+            "<chapter_id>": chapter_of(*_ITEMS),
             "lesson": OWN_LESSON["files"],
             "question": {
                 "packed": pack(row_of("five-nodes", 1), []),

@@ -102,10 +102,12 @@ def _batch_length(class_id: str, after: int, count: int) -> ColumnElement[int]:
     """
     first = select(cast(after + 1, BigInteger).label("seq"), cast(0, BigInteger).label("size_before"))
     batch = first.cte("batch", recursive=True, nesting=True)
-    total_size = batch.c.size_before + func.length(class_log.c.event)
     is_latest = (class_log.c["class"] == class_id) & (class_log.c.seq == batch.c.seq)
+    # With a join, SQLite may go through the whole log before this entry to find it.
+    latest_size = select(func.length(class_log.c.event)).where(is_latest).correlate(batch).scalar_subquery()
+    total_size = batch.c.size_before + latest_size
     has_room = (batch.c.seq < after + count) & (total_size < _CHARACTERS_AT_ONCE)
-    following = select(batch.c.seq + 1, total_size).where(is_latest, has_room)
+    following = select(batch.c.seq + 1, total_size).where(has_room)
     return select(func.count()).select_from(batch.union_all(following)).scalar_subquery()
 
 

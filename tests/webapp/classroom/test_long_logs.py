@@ -78,6 +78,22 @@ def test_a_batch_does_not_measure_the_large_events_after_it(hall: Hall) -> None:
     assert 0 < len(measured) <= 4
 
 
+def test_the_last_batch_of_a_long_log_is_no_more_work_than_the_first(hall: Hall) -> None:
+    store = hall.classes.store
+    instructions: list[None] = []
+
+    @event.listens_for(store.database.engine, "before_cursor_execute")
+    def count_instructions(_connection: object, cursor: Any, *_: object) -> None:
+        cursor.connection.set_progress_handler(lambda: instructions.append(None), 10)
+
+    def work_after(seq: int) -> int:
+        instructions.clear()
+        assert len(store.class_entries(hall.id, seq, count=100)) == 100
+        return len(instructions)
+
+    assert 0 < work_after(EVENTS - 100) < 2 * work_after(0)
+
+
 def test_another_class_goes_on_while_a_log_is_read(hall: Hall) -> None:
     classes = hall.restart()
     other_id, _, _ = hall.open()
