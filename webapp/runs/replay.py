@@ -13,7 +13,7 @@ from msgspec import structs
 
 from engine import ENGINE_VERSION
 from engine.checks.history import Note
-from engine.kernel.copying import fork, forker
+from engine.kernel.copying import forker
 from engine.model.changes import Change
 from engine.model.outcomes import Refused, invalid
 from engine.model.units import Us
@@ -115,86 +115,6 @@ class _TimedLog(NamedTuple):
         return max(self.clock_us, self.entries[-1].at_us) if self.entries else self.clock_us
 
 
-class _Prefix(NamedTuple):
-    """The first entries of a log, and the run after them. Only forks of that run continue."""
-
-    entries: list[Entry]
-    run: Run | None
-
-    def resume(
-        self, room: RoomRow, entries: list[Entry], yield_control: Callable[[], None], until_us: Us | None = None
-    ) -> Run:
-        """Replay the rest of a log that begins with this prefix."""
-        start = fork(self.run, yield_control) if self.run else None
-        return replay_stored(room, entries[len(self.entries) :], yield_control, until_us, start)
-
-
-_NO_PREFIX = _Prefix([], None)
-
-
-class _AlreadyReplayed(Exception):
-    """Another request has finished the prefix that this one is working on."""
-
-
-_BYTES_PER_ENTRY = 200
-
-
-class CommonPrefix:
-    """Replays logs with the same scenario and seed. If they begin alike, as copies of one room do, that part runs once.
-
-    It compares each log with the previous one, and keeps the run up to where they differ. A fork of that run takes
-    about a tenth of the time of a replay.
-    """
-
-    def __init__(self) -> None:
-        self._previous = _TimedLog([], 0)
-        # While one replay yields, another may replace this.
-        self._prefix = _NO_PREFIX
-
-    @property
-    def memory_bytes(self) -> int:
-        """An estimate of its memory."""
-        run = self._prefix.run
-        return log_bytes(self._previous.entries) + log_bytes(self._prefix.entries) + (run.memory_bytes if run else 0)
-
-    def replay(self, room: RoomRow, entries: list[Entry], yield_control: Callable[[], None]) -> Run:
-        """Return the same as ``replay_stored``."""
-        log = _TimedLog(entries, room.clock_us)
-        previous = self._previous
-        self._previous = log
-        with suppress(_AlreadyReplayed):
-            self._extend(room, log, previous, yield_control)
-        return self._prefix_of(log).resume(room, entries, yield_control)
-
-    def _prefix_of(self, log: _TimedLog) -> _Prefix:
-        """Return the stored prefix if a log can continue from it, or else an empty one."""
-        prefix = self._prefix
-        run = prefix.run
-        if run is None or log.entries[: run.seq] != prefix.entries:
-            return _NO_PREFIX
-        return prefix if run.now_us <= log.next_us(run.seq) else _NO_PREFIX
-
-    def _extend(self, room: RoomRow, log: _TimedLog, previous: _TimedLog, yield_control: Callable[[], None]) -> None:
-        """Store the run up to where two logs differ, unless the prefix has that much. Raises _AlreadyReplayed."""
-        common = _common_entries(log.entries, previous.entries)
-        last_seen = self._prefix
-        prefix = self._prefix_of(log)
-        if len(prefix.entries) >= len(common):
-            return
-
-        # There's no lock here, because a request that waited for it would block a place in the queue of long work.
-        def yield_or_stop() -> None:
-            nonlocal last_seen
-            yield_control()
-            if self._prefix is not last_seen:
-                last_seen = self._prefix
-                if len(self._prefix_of(log).entries) >= len(common):
-                    raise _AlreadyReplayed
-
-        diverges_us = min(log.next_us(len(common)), previous.next_us(len(common)))
-        self._prefix = _Prefix(common, prefix.resume(room, common, yield_or_stop, diverges_us))
-
-
 class Checkpoint:
     """A moment of a room that many rooms start from. ``fork`` returns a copy of its run, much faster than a replay."""
 
@@ -211,6 +131,81 @@ class Checkpoint:
         if is_from_other_engine(row) or entries[: self.run.seq] != self.entries:
             return False
         return self.run.now_us <= _TimedLog(entries, row.clock_us).next_us(self.run.seq)
+
+
+class _AlreadyReplayed(Exception):
+    """Another request has finished the prefix that this one is working on."""
+
+
+_BYTES_PER_ENTRY = 200
+
+
+class CommonPrefix:
+    """Replays logs with the same scenario and seed. If they begin alike, as copies of one room do, that part runs once.
+
+    It compares each log with the previous one, and keeps the run up to where they differ.
+    """
+
+    def __init__(self) -> None:
+        self._previous = _TimedLog([], 0)
+        # While one replay yields, another may replace this.
+        self._prefix: Checkpoint | None = None
+
+    @property
+    def memory_bytes(self) -> int:
+        """An estimate of its memory."""
+        return log_bytes(self._previous.entries) + (self._prefix.memory_bytes if self._prefix else 0)
+
+    def replay(self, room: RoomRow, entries: list[Entry], yield_control: Callable[[], None]) -> Run:
+        """Return the same as ``replay_stored``."""
+        log = _TimedLog(entries, room.clock_us)
+        previous = self._previous
+        self._previous = log
+        with suppress(_AlreadyReplayed):
+            self._extend(room, log, previous, yield_control)
+        return _resume(self._prefix_of(room, entries), room, entries, yield_control)
+
+    def _prefix_of(self, room: RoomRow, entries: list[Entry]) -> Checkpoint | None:
+        """Return the stored prefix, if a log can continue from it."""
+        prefix = self._prefix
+        return prefix if prefix and prefix.is_start_of(room, entries) else None
+
+    def _extend(self, room: RoomRow, log: _TimedLog, previous: _TimedLog, yield_control: Callable[[], None]) -> None:
+        """Store the run up to where two logs differ, unless the prefix has that much. Raises _AlreadyReplayed."""
+        common = _common_entries(log.entries, previous.entries)
+        last_seen = self._prefix
+
+        def is_replayed() -> bool:
+            prefix = self._prefix_of(room, log.entries)
+            return len(common) <= (len(prefix.entries) if prefix else 0)
+
+        # There's no lock here, because a request that waited for it would block a place in the queue of long work.
+        def yield_or_stop() -> None:
+            nonlocal last_seen
+            yield_control()
+            if self._prefix is not last_seen:
+                last_seen = self._prefix
+                if is_replayed():
+                    raise _AlreadyReplayed
+
+        if is_replayed():
+            return
+        diverges_us = min(log.next_us(len(common)), previous.next_us(len(common)))
+        run = _resume(self._prefix_of(room, log.entries), room, common, yield_or_stop, diverges_us)
+        self._prefix = Checkpoint(room, common, run, yield_control)
+
+
+def _resume(
+    start: Checkpoint | None,
+    room: RoomRow,
+    entries: list[Entry],
+    yield_control: Callable[[], None],
+    until_us: Us | None = None,
+) -> Run:
+    """Replay a log from a moment that it passes through, or else from its beginning."""
+    if start is None:
+        return replay_stored(room, entries, yield_control, until_us)
+    return replay_stored(room, entries[len(start.entries) :], yield_control, until_us, start.fork())
 
 
 def log_bytes(entries: list[Entry]) -> int:
