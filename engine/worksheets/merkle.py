@@ -3,8 +3,8 @@
 The tree for the hand has the levels of a node's tree, but it forks two ways. A *fork* is a place in both trees.
 """
 
-from collections.abc import Iterator
-from functools import lru_cache
+from collections.abc import Iterator, Mapping
+from functools import cache, lru_cache
 from math import ceil
 from typing import Literal, TypeAlias
 
@@ -84,7 +84,9 @@ def _target(level: int, place: int) -> str:
     return str(2**level + place)
 
 
-def _forks(changed: tuple[str, ...]) -> dict[str, TreeFork]:
+# Each tap needs them several times.
+@lru_cache(maxsize=128)
+def _forks(changed: tuple[str, ...]) -> Mapping[str, TreeFork]:
     """Return all forks by their target, with both hashes. Those that differ are marked."""
     theirs = Tree(_versions(RECIPES, changed), bits=1)
     own = Tree(_versions(RECIPES), bits=1)
@@ -180,6 +182,13 @@ class FanPicture(Struct, frozen=True, tag="fan"):
     is_counted: bool
 
 
+@cache
+def _exchange(bits: int, levels: int) -> tuple[tuple[dict[int, int], tuple[int, ...]], ...]:
+    """Return the trips that find one changed key in a tree of this shape."""
+    theirs, own = (Tree(_versions(RECIPES, changed), bits, levels) for changed in (RECIPES[4:5], ()))
+    return tuple(_trips(theirs, own, bits, levels))
+
+
 class CountComparisons(Problem, frozen=True):
     """Count the hashes that find one changed key, in a tree with 2 ** ``bits`` branches at each fork."""
 
@@ -188,12 +197,8 @@ class CountComparisons(Problem, frozen=True):
     levels: int
     mistakes: tuple[str, ...] = ("only_path", "one_level", "no_root", "both_trees", "all_leaves")
 
-    def _exchange(self) -> list[tuple[dict[int, int], tuple[int, ...]]]:
-        theirs, own = (Tree(_versions(RECIPES, changed), self.bits, self.levels) for changed in (RECIPES[4:5], ()))
-        return list(_trips(theirs, own, self.bits, self.levels))
-
     def _total(self) -> int:
-        return sum(len(hashes) for hashes, _ in self._exchange())
+        return sum(len(hashes) for hashes, _ in _exchange(self.bits, self.levels))
 
     def _mistakes(self) -> dict[int, str]:
         """Return the wrong answers, each with the mistake that leads to it."""
@@ -220,7 +225,7 @@ class CountComparisons(Problem, frozen=True):
 
     def picture(self, done: Taps, last: Feedback | None, is_check: bool) -> FanPicture:
         branches = 2**self.bits
-        path = [differing[0] % branches for _, differing in self._exchange()[1:]]
+        path = [differing[0] % branches for _, differing in _exchange(self.bits, self.levels)[1:]]
         return FanPicture(branches, path, is_counted=bool(done))
 
     def options(self, done: Taps) -> list[TapOption]:
