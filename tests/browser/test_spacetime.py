@@ -62,6 +62,16 @@ def on_the_way(page: Page, message: str) -> tuple[float, float]:
     )
 
 
+def hidden_by_card(page: Page, selector: str) -> int:
+    """Count the elements whose center is behind the card of the selected thing."""
+    return page.locator(selector).evaluate_all(
+        """(elements) => elements.filter((element) => {
+          const { x, y, width, height } = element.getBoundingClientRect();
+          return document.elementFromPoint(x + width / 2, y + height / 2)?.closest("#inspector");
+        }).length"""
+    )
+
+
 def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     page = open_page(link(server, scenario="overlap", until_ms=20))
     page.wait_for_function("() => !quorumscope.run.waiting")
@@ -109,8 +119,12 @@ def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open,
     page.mouse.click(*on_the_way(page, "m1"))
     assert selected(page) == {"kind": "message", "id": "m1"}
     expect(page.locator("[data-flight=m1]")).to_have_class(re.compile("selected"))
+    expect(page.locator("#inspector[data-kind=message]")).to_be_visible()
+    assert hidden_by_card(page, ".st-label") == 0
     page.locator("[data-op=op1] .st-box").click(position={"x": 4, "y": 3})
     assert selected(page) == {"kind": "operation", "id": "op1"}
+    expect(page.locator("#inspector[data-kind=operation]")).to_be_visible()
+    assert hidden_by_card(page, ".st-label") == 0
     page.locator(".st-label[data-id=n1]").click()
     assert selected(page) == {"kind": "node", "id": "n1"}
     expect(page.locator(".st-label[data-id=n1]")).to_have_class(re.compile("selected"))

@@ -14,9 +14,9 @@ import { boxOf, placeCard } from "./placement.js";
 const POINTER_SIZE = 40;
 /** What a card shouldn't hide, and how much that matters. */
 const KEPT_IN_SIGHT = {
-  ".stages .node, .ring .stop, .frame-text, .frame-actions": 6,
+  ".stages .node, .ring .stop, .st-label, .frame-text, .frame-actions": 6,
   ".caption > *, .strip": 3,
-  ".stages .client": 1.5,
+  ".stages .client, .st-message.selected": 1.5,
   ".world > .controls": 1,
   ".stages": 0.3,
 };
