@@ -275,6 +275,18 @@ def test_the_pages_fit_and_are_accessible(
         check_accessible(phone)
 
 
+@pytest.mark.parametrize(("path", "reason"), [("sign-up", "need an invitation"), ("new-password", "link has expired")])
+def test_a_link_that_no_longer_works_says_so_when_it_opens(
+    site: Server, browser: Browser, contexts: list[BrowserContext], path: str, reason: str
+) -> None:
+    link = invite(site)
+    sign_up(link)
+    page = device(browser, contexts)
+    page.goto(link.replace("sign-up", path))
+    expect(page.locator("#account-invitation-problem")).to_contain_text(reason)
+    expect(page.locator("[name=invitation]")).to_be_focused()
+
+
 def test_a_teacher_with_only_a_link_learns_how_to_get_next_terms_class(
     site: Server, browser: Browser, contexts: list[BrowserContext]
 ) -> None:

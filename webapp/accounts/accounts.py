@@ -91,6 +91,18 @@ class Accounts:
         self.store = decorated(store, _guard(lock))
         self._throttle = LoginThrottle()
 
+    def check_link(self, token: str, visitor: Visitor, *, resets: bool = False) -> None:
+        """Check the token of an invitation or a reset link, without using it up.
+
+        Raises:
+            Refused: not_invited, invalid_reset_link, or too_many_tries.
+        """
+        self._throttle.count(visitor)
+        if resets:
+            self._check_reset_link(token)
+        else:
+            self._check_invitation(token)
+
     # With a password
 
     def sign_up(self, name: str, password: str, invitation: str, visitor: Visitor) -> AccountRow:
@@ -100,8 +112,8 @@ class Accounts:
             Refused: not_invited, account_taken, too_many_tries, busy, or the password is too short or too long.
         """
         self._throttle.count(visitor)
-        display_name = line(name, "name", NAME_MAX)
         digest = self._check_invitation(invitation)
+        display_name = line(name, "name", NAME_MAX)
         # The store would notice, too, but only after hashing the password, and that's expensive.
         if self.store.account_named(lookalike_key(display_name)):
             raise Refused("account_taken", "name")
@@ -158,9 +170,7 @@ class Accounts:
             Refused: invalid_reset_link, account_deactivated, too_many_tries, busy, or the password isn't allowed.
         """
         self._throttle.count(visitor)
-        digest = _digest(token.strip())
-        if not self.store.is_valid(digest, wall_ms(), resets=True):
-            raise Refused("invalid_reset_link", "invitation")
+        digest = self._check_reset_link(token)
         hashed = self.passwords.hashed(new)
         account = self.store.reset_password(digest, hashed, wall_ms())
         if account.deactivated:
@@ -221,6 +231,13 @@ class Accounts:
         digest = _digest(invitation.strip())
         if not self.store.is_valid(digest, wall_ms()):
             raise Refused("not_invited", "invitation")
+        return digest
+
+    def _check_reset_link(self, token: str) -> str:
+        """Return the digest of a valid reset link. Raises Refused("invalid_reset_link")."""
+        digest = _digest(token.strip())
+        if not self.store.is_valid(digest, wall_ms(), resets=True):
+            raise Refused("invalid_reset_link", "invitation")
         return digest
 
 

@@ -38,6 +38,9 @@ _DAY_S = 24 * 3600
 # A form field with a secret that only our own pages know. It prevents cross-site request forgery.
 FORM_TOKEN = "form_token"
 
+# With this form field, a page only asks whether its link still works.
+_CHECK_ONLY = "check_only"
+
 # The account that this browser last signed in to, and a random ID for the browser. They stay after signing out, so that
 # other people's guesses don't keep its owner out (see ``LoginThrottle``).
 BROWSER = "browser"
@@ -313,6 +316,9 @@ def sign_in() -> AnyResponse:
 @password_pages.post("/sign-up")
 @form(_sign_up_page)
 def sign_up() -> AnyResponse:
+    if _CHECK_ONLY in request.form:
+        accounts().check_link(_field("invitation"), _visitor())
+        return make_response("", 204)
     account = accounts().sign_up(_field("name"), _field("password"), _field("invitation"), _visitor())
     return _sign_in_and_continue(account, next_page())
 
@@ -334,6 +340,9 @@ def new_password_page(refused: Refused | None = None) -> str:
 @password_pages.post("/new-password")
 @form(new_password_page)
 def new_password() -> AnyResponse:
+    if _CHECK_ONLY in request.form:
+        accounts().check_link(_field("invitation"), _visitor(), resets=True)
+        return make_response("", 204)
     account = accounts().reset_password(_field("invitation"), _field("password"), _visitor())
     return _sign_in_and_continue(account, next_page())
 
@@ -345,6 +354,7 @@ def new_password() -> AnyResponse:
 @form(_sign_up_page)
 def store_invitation() -> AnyResponse:
     """Store an invitation until the visitor returns from the provider."""
+    accounts().check_link(_field("invitation"), _visitor())
     session[_INVITATION] = _field("invitation").strip()[:100]
     return redirect(url_for("account.sign_up_page"), 303)
 

@@ -39,6 +39,13 @@ function fillInCode() {
   // Show the field only if something is wrong with the code.
   /** @type {HTMLElement} */ (field.parentElement).hidden = true;
   if (field.form?.hasAttribute("data-auto-submit")) field.form.submit();
+  else if (field.form) void checkCode(field.form);
+}
+
+/** If the code no longer works, submit the form now, so that the server says why. @param {HTMLFormElement} form */
+async function checkCode(form) {
+  const answer = await submitInPlace(form, "check_only");
+  if (answer?.status === 403) form.submit();
 }
 
 /**
@@ -76,16 +83,16 @@ async function replaceLinks(form) {
   const replace = (/** @type {(typeof classes)[number]} */ { id, token }) =>
     new ClassRequests(id, token).ask("commands", "POST", { command });
   // The sessions end first, or one of them could fetch the new links.
-  const areSessionsEnded = hasTokens && (await submitInPlace(form));
+  const areSessionsEnded = hasTokens && (await submitInPlace(form))?.ok;
   const answers = areSessionsEnded ? await Promise.all(classes.map(replace)) : null;
   if (answers?.every((answer) => !("error" in answer))) location.reload();
   else showProblem(byId("everywhere-problem"), t("account.links_not_replaced"));
   return false;
 }
 
-/** Return whether the server has accepted a form. @param {HTMLFormElement} form */
-async function submitInPlace(form) {
+/** Return the server's answer to a form, if any. @param {HTMLFormElement} form @param {string} [flag] an extra field */
+function submitInPlace(form, flag) {
   const body = new URLSearchParams(/** @type {any} */ (new FormData(form)));
-  const answer = await fetch(form.action, { method: "POST", body }).catch(() => null);
-  return Boolean(answer?.ok);
+  if (flag) body.set(flag, "");
+  return fetch(form.action, { method: "POST", body }).catch(() => null);
 }

@@ -7,7 +7,7 @@ from flask import Flask
 
 from engine.model.outcomes import Refused
 from tests.support.accounts import PASSWORD, MakeSite, Person
-from webapp.accounts.accounts import Accounts, LoginThrottle, Visitor, create_link_token
+from webapp.accounts.accounts import PER_ADDRESS, Accounts, LoginThrottle, Visitor, create_link_token
 from webapp.accounts.passwords import HASHER
 from webapp.i18n.text_validation import lookalike_key
 from webapp.server.limits.retention import DAY_MS, wall_ms
@@ -187,6 +187,25 @@ def test_an_invitation_works_once_and_expires(make_site: MakeSite) -> None:
     another = create_link_token(store, now_ms, 7)
     assert second.sign_up("Katherine", invitation=another).status_code == 409
     assert second.sign_up("Dorothy", invitation=another).status_code == 303
+
+
+def test_checking_a_link_counts_as_an_attempt_but_does_not_use_it_up(make_site: MakeSite) -> None:
+    site = make_site(sign_up="invited")
+    store = accounts(site).store
+    Person(site).enter("Tony", "tony")
+    tokens = {
+        "/account/sign-up": create_link_token(store, wall_ms(), 7),
+        "/account/new-password": create_link_token(store, wall_ms(), 2, "tony"),
+    }
+    person = Person(site)
+
+    def check(path: str, token: str) -> int:
+        person.get(path)
+        return person.post(path, invitation=token, check_only="").status_code
+
+    for _ in range(PER_ADDRESS.amount // 4):
+        assert [check(path, token) for path in tokens for token in tokens.values()] == [204, 403, 403, 204]
+    assert [check(path, token) for path, token in tokens.items()] == [429, 429]
 
 
 def test_a_reset_link_works_once_and_ends_all_sessions(site: Flask) -> None:

@@ -187,7 +187,17 @@ def test_the_first_sign_in_needs_an_invitation_if_the_site_requires_one(oidc: Ma
     be(provider, user="mallory")
     second = Person(site)
     second.get("/account/sign-up")
-    second.post("/account/sign-up", invitation=token)
+    assert second.post("/account/sign-up", invitation=token).status_code == 403
+    assert "need an invitation" in second.problem
+    assert second.get(sent(second)).status_code == 403
+    # An invitation can also be used up while its holder is at the provider.
+    token = create_link_token(known.store, wall_ms(), 7)
+    for visitor in (second, third := Person(site)):
+        visitor.get("/account/sign-up")
+        visitor.post("/account/sign-up", invitation=token)
+    be(provider, user="edsger")
+    assert third.get(sent(third)).status_code == 303
+    be(provider, user="mallory")
     assert second.get(sent(second)).status_code == 403
     # A closed account can't sign in, whatever the provider says.
     be(provider, user="grace")
