@@ -118,6 +118,10 @@ def test_a_phone_shows_the_strips_of_a_comparison_when_it_starts(server: Server,
     expect(page.locator(".strip")).to_be_in_viewport(ratio=0.99)
     expect(page.locator(".headline")).to_have_text("Both clusters · Ada keeps writing, and Ben keeps reading")
 
+    # A slow cluster makes fewer in that time.
+    page.get_by_role("button", name="Fast-forward 200 requests").click()
+    expect(page.locator(".headline")).to_have_text("Both clusters · Fast-forward: up to 200 requests")
+
 
 def test_a_presentation_keeps_the_strip_clear_and_says_when_it_shows_the_past(server: Server, open_page: Open) -> None:
     page = running(open_page, server)

@@ -43,8 +43,10 @@ export function situationOf(scene, phase, suggests = false) {
   if (effect && ["writes", "reads", "all"].includes(effect.failures)) return outage(phase, effect);
 
   const paceChanged_us = scene.strip?.scales.at(-1)?.from_us ?? 0;
-  if (scene.traffic?.pace === "fast" && phase.changed_us <= paceChanged_us)
-    return caption(t("situation.fast"), [t("situation.fast.detail")]);
+  if (scene.traffic?.pace === "fast" && phase.changed_us <= paceChanged_us) {
+    const code = scene.traffic.shared_beat_us ? "situation.fast_compared" : "situation.fast";
+    return caption(t(code), [t(`${code}.detail`)]);
+  }
 
   // A crash before the first request has ended belongs to the first phase.
   const isNews = phase.subjects.length > 0 || (scene.traffic && faultIn(phase.conditions));
