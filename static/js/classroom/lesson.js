@@ -94,7 +94,10 @@ class ClassCard extends Card {
     if (this.course.isWatching) this.frame.showButtons(false);
   }
 
-  /** @override After a miss, the teacher's large button says Undo. Hiding this one would move it under the pointer. */
+  /**
+   * @override After a miss, the teacher's large button already says Undo, so the small one isn't highlighted. It stays
+   * visible, or the large button would jump while the teacher is pointing at it.
+   */
   showBack() {
     super.showBack();
     if (this.mayGo) this.back.classList.remove("primary");

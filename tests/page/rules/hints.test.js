@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { adviceFor } from "../../../static/js/lessons/advice.js";
-import { detourOf, needsUndo } from "../../../static/js/lessons/detours.js";
+import { detourOf, isOnCourse, needsUndo } from "../../../static/js/lessons/detours.js";
 import { Help } from "../../../static/js/lessons/help.js";
 import { Maps } from "../../../static/js/lessons/maps.js";
 import { situationOf } from "../../../static/js/lessons/situation.js";
@@ -289,13 +289,18 @@ test("any move in this step is a try", () => {
 
 // Detours
 
-/** The learner is at the second of four tasks. */
-function detourAfter(last, facts, hasStrayed = true) {
+/** Return the coach's state and facts. The learner is at the second of four tasks. */
+function afterMove(last, facts, hasStrayed = true) {
   const moves = { write: [[WRITE]], crash: [[N1], [N2]], read: [[READ]] };
   const step = stepOf("story", "do", { tasks: ["write", "crash", "watch", "read"], moves });
   const sent = last ? [{ task: "crash", ...last }] : [];
-  return detourOf({ sent, hasStrayed }, { step, task: "crash", isBusy: false, movesLeft: [[N2]], ...facts });
+  return [
+    { sent, hasStrayed },
+    { step, task: "crash", isBusy: false, movesLeft: [[N2]], ...facts },
+  ];
 }
+
+const detourAfter = (...move) => detourOf(...afterMove(...move));
 
 test("a move that the task doesn't ask for is too early, or something else", () => {
   assert.equal(detourAfter({ command: READ }), "too_early");
@@ -319,6 +324,13 @@ test("only a guided task has detours, and only after a move that it doesn't allo
   assert.equal(detourAfter({ command: N3, isUnchecked: true }), null);
   assert.equal(detourAfter({ command: N3, task: undefined }, { task: undefined }), null);
   assert.equal(detourAfter({ command: N3 }, { step: stepOf("free", "goal") }), null);
+});
+
+test("a task stays the way on after an early move, and while its own move is in progress", () => {
+  assert.equal(isOnCourse(...afterMove({ command: READ })), true);
+  assert.equal(isOnCourse(...afterMove({ command: N1, isAsked: true }, { isBusy: true })), true);
+  assert.equal(isOnCourse(...afterMove({ command: N1, isAsked: true }, { movesLeft: [] })), false);
+  assert.equal(isOnCourse(...afterMove({ command: WRITE }, { isBusy: true })), false);
 });
 
 test("an early move needn't be taken back", () => {
