@@ -4,6 +4,7 @@ Cases run in worker processes, so that one that hangs or crashes can't stop the 
 """
 
 import argparse
+import faulthandler
 import multiprocessing
 import os
 import pkgutil
@@ -19,10 +20,13 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from math import inf
 from multiprocessing.connection import Connection, wait
+from pathlib import Path
 
 import psutil
 
 POLL_S = 0.25
+# How long a case that hangs gets to write its stacks.
+STACKS_WITHIN_S = 30
 # One bug can fail in many ways. A fuzzer's further kinds of failures only get their command and their first line.
 DETAILED_MAX = 2
 DETAIL_LINES_MAX = 45
@@ -93,11 +97,13 @@ def _listed(seeds: list[int]) -> str:
     return f"{'seeds' if seeds[1:] else 'seed'} {', '.join(map(str, seeds[:SEEDS_LISTED_MAX]))}{more}"
 
 
-def _work(pipe: Connection) -> None:
-    """Answer each case with its problems, or with ``CannotRun``."""
+def _work(pipe: Connection, stacks_file: Path) -> None:
+    """Answer each case with its problems, or with ``CannotRun``. On SIGTERM, write each thread's stack, and end."""
     # After Ctrl+C, the search prints its table, and ends its workers.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    with suppress(EOFError):
+    with suppress(EOFError), stacks_file.open("w") as stacks:
+        if hasattr(faulthandler, "register"):
+            faulthandler.register(signal.SIGTERM, stacks, chain=True)
         while True:
             function, seed = pipe.recv()
             try:
@@ -120,7 +126,10 @@ class CaseWorker:
     def __init__(self) -> None:
         context = multiprocessing.get_context("spawn")
         self.pipe, its_pipe = context.Pipe()
-        self._process = context.Process(target=_work, args=(its_pipe,))
+        self._folder = tempfile.TemporaryDirectory()
+        self._stacks_file = Path(self._folder.name) / "stacks.txt"
+        self._stacks_file.touch()
+        self._process = context.Process(target=_work, args=(its_pipe, self._stacks_file))
         self._process.start()
         its_pipe.close()
         self._cpu_s: dict[int, float] = {}
@@ -159,11 +168,26 @@ class CaseWorker:
 
     def kill(self) -> None:
         """End the process, with the servers and browsers that it has started."""
-        for process in self._family():
+        self._kill(self._family())
+
+    def kill_with_stack(self) -> str:
+        """Like ``kill``, but return where the case was, the latest call first."""
+        # Once the process has ended, its children can't be found.
+        family = self._family()
+        self._process.terminate()
+        self._process.join(STACKS_WITHIN_S)
+        stacks = self._stacks_file.read_text()
+        self._kill(family)
+        # The main thread is the last one.
+        return stacks.rpartition("(most recent call first):\n")[2]
+
+    def _kill(self, family: list[psutil.Process]) -> None:
+        for process in family:
             with suppress(psutil.Error):
                 process.kill()
         self._process.join()
         self.pipe.close()
+        self._folder.cleanup()
 
 
 class FuzzSearch:
@@ -220,8 +244,8 @@ class FuzzSearch:
                     worker.kill()
                     self._end(worker, ["The case has ended its process."])
             elif worker.hangs():
-                worker.kill()
-                self._end(worker, [f"The case hangs: it took more than {worker.progress.fuzzer.limit_s:g} s."])
+                heading = f"The case hangs: it took more than {worker.progress.fuzzer.limit_s:g} s."
+                self._end(worker, [f"{heading}\n{worker.kill_with_stack()}"])
 
     def _end(self, worker: CaseWorker, outcome: list[str] | CannotRun) -> None:
         self._busy.remove(worker)

@@ -4,13 +4,16 @@ For each kind of step, it keeps the input in which that was slowest, and then ch
 one worker continue each other's search. To try an input again, pass its file: ``python -m tests.fuzz.stalls FILE``.
 """
 
+import os
 import random
 import re
+import signal
 import sys
 import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -26,7 +29,7 @@ from tests.fuzz.slow_inputs import Input, InputMaker, Step, numbered
 from tests.support.clients import Raw
 from tests.support.project import ROOT
 from tests.support.routes import FOR_STUDENTS, FullClass, FullSite
-from tests.support.server import Server
+from tests.support.server import ANSWER_WITHIN_S, Server
 from webapp.runs.commands import COMMAND_DECODER
 from webapp.runs.replay import pack
 from webapp.runs.run import WORK_MAX, Run
@@ -46,6 +49,9 @@ RERUNS = 2
 NEW_INPUT_CHANCE = 0.4
 # An input fades by this factor each time it's used. It may only have been slow because it was the first of its kind.
 FADING = 0.7
+# For a server that doesn't answer: how long it gets to say where it is, and how many of its calls to show.
+STACK_WITHIN_S = 10
+STACK_LINES_MAX = 10
 
 FINDINGS = ROOT / "dist" / "stalls"
 
@@ -118,7 +124,23 @@ class Target:
         return self._take(step.name)
 
     def _take(self, step: str) -> Stretch:
-        return Stretch(**self._site.send("GET", timed_server.ROUTE).json(), step=step)
+        try:
+            return Stretch(**self._site.send("GET", timed_server.ROUTE, timeout=ANSWER_WITHIN_S).json(), step=step)
+        except requests.Timeout:
+            raise AssertionError(f"The server doesn't answer after {step!r}.\n{self._whereabouts()}") from None
+
+    def _whereabouts(self) -> str:
+        """Return what the server is running, and where its other tasks are waiting."""
+        if not hasattr(signal, "SIGUSR1"):
+            return ""
+        start = len(self._server.errors)
+        os.kill(self._server.pid, signal.SIGUSR1)
+        until_s = time.monotonic() + STACK_WITHIN_S
+        while timed_server.END_OF_TASKS not in self._server.errors[start:] and time.monotonic() < until_s:
+            time.sleep(0.05)
+        lines = self._server.errors[start:].splitlines()
+        running = [line for line in lines if line.startswith("  File ")]
+        return "\n".join([*running[:STACK_LINES_MAX], *(line for line in lines if " waiting in " in line)])
 
     def _send(self, step: Step, number: int) -> bool:
         """Send a step once, and return True if it's accepted."""
@@ -198,8 +220,10 @@ def link_of(tried: Input) -> str:
     """Pack an input's scenario, and the commands of its script and its log. Leave out those that a room refuses."""
     scenario = tried.scenario
     if isinstance(scenario, dict):
-        script = [{"at_us": at_us, "command": command} for at_us, command in _commands(tried, "script")]
-        scenario = msgspec.json.encode({"script": script[:SCRIPT_MAX]} | scenario).decode()
+        # All repetitions of a large command wouldn't fit into memory.
+        commands = islice(_commands(tried, "script"), SCRIPT_MAX)
+        script = [{"at_us": at_us, "command": command} for at_us, command in commands]
+        scenario = msgspec.json.encode({"script": script} | scenario).decode()
     row = RoomRow("link", ENGINE_VERSION, scenario, 1)
     entries = []
     with suppress(Refused):

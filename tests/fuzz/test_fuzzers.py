@@ -1,6 +1,7 @@
 """Samples of the fuzzers. Those that run other tests again have those tests as their samples."""
 
 import pkgutil
+import sys
 from typing import Any
 
 import pytest
@@ -11,7 +12,9 @@ from tests.fuzz import reruns, simulations, stalls, timed_server
 from tests.fuzz.__main__ import FUZZERS
 from tests.fuzz.events import event_fuzz, events
 from tests.fuzz.sigkills import sigkills
+from tests.fuzz.slow_inputs import Input, Step
 from webapp.rooms.sharing import Sharing
+from webapp.runs.scenarios import SCRIPT_MAX
 
 
 def test_each_fuzzer_exists() -> None:
@@ -68,6 +71,23 @@ def test_stalls_finds_a_slow_command() -> None:
         findings = (stretch for stretch, _ in stalls.search(target, seed=1, seconds=300))
         found = next(stretch for stretch in findings if stretch.seconds >= timed_server.PLANTED_S)
     assert found.step == "command gossip"
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no signal to ask for a stack")
+def test_stalls_says_where_a_server_hangs(monkeypatch: pytest.MonkeyPatch) -> None:
+    with stalls.target(**{timed_server.PLANTED_HANG: "yes"}) as target:
+        monkeypatch.setattr(stalls, "ANSWER_WITHIN_S", 5)
+        with pytest.raises(AssertionError, match=r"(?s)doesn't answer.* in _hang\n.* waiting in webapp.server"):
+            target.measure(Input("five-nodes", ()))
+
+
+def test_stalls_only_makes_the_commands_that_fit_into_a_script(monkeypatch: pytest.MonkeyPatch) -> None:
+    made = []
+    monkeypatch.setattr(stalls, "numbered", lambda text, number: made.append(number) or text)
+    step = Step("command", {"command": {"type": "gossip"}}, times=20_000, way="script")
+    assert stalls.link_of(Input({"name": "slow", "title": "", "claim": ""}, (step,)))
+    assert len(made) == SCRIPT_MAX
 
 
 @pytest.mark.slow

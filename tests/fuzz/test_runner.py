@@ -45,10 +45,11 @@ def test_a_fuzzer_that_cannot_run_is_no_pass() -> None:
     assert row_of("lacks", ran.stdout) == "0 0 NOT RUN, because there's no browser"
 
 
-def test_a_hang_is_a_failure_and_leaves_no_process() -> None:
+def test_a_hang_is_a_failure_with_a_stack_and_leaves_no_process() -> None:
     ran = search("hangs --seed 0 --cases 3")
     assert (ran.returncode, row_of("hangs", ran.stdout)) == (1, "3 1 FAILED with seed 1")
     assert "The case hangs" in ran.stdout
+    assert sys.platform == "win32" or re.search(r'planted.py", line \d+ in hangs', ran.stdout)
     (sleeper,) = map(int, re.findall(r"Started (\d+)", ran.stdout))
     assert not psutil.pid_exists(sleeper) or psutil.Process(sleeper).status() == psutil.STATUS_ZOMBIE
 

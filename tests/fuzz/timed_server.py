@@ -3,14 +3,16 @@
 It measures that itself, so that a fault in the server's own meter can't hide a stall.
 """
 
+import faulthandler
 import gc
 import os
 import signal
+import sys
 import time
 from collections import Counter
 from importlib import import_module
 from types import FrameType
-from typing import Any
+from typing import Any, NoReturn
 
 import greenlet
 
@@ -18,9 +20,13 @@ ROUTE = "/longest-stretch"
 # The variable names a command that the server should be slow at, to test the fuzzer.
 PLANTED = "TEST_SLOW_COMMAND"
 PLANTED_S = 0.3
+# If this variable is set, the server hangs at the first measurement.
+PLANTED_HANG = "TEST_HANG"
 
 SAMPLE_EVERY_S = 0.01
 CALLERS_SHOWN = 4
+# The last line that the server prints after SIGUSR1.
+END_OF_TASKS = "No other task is waiting."
 
 
 class Stopwatch:
@@ -59,13 +65,7 @@ class Stopwatch:
             self._servers_trace(event, tasks)
 
     def _sample(self, _signal: int, frame: FrameType | None) -> None:
-        callers = []
-        while frame and len(callers) < CALLERS_SHOWN:
-            module = frame.f_globals.get("__name__", "")
-            if module.startswith(("engine.", "webapp.")):
-                callers.append(f"{module}.{frame.f_code.co_name}")
-            frame = frame.f_back
-        self._places[" < ".join(callers)] += 1
+        self._places[_place_of(frame)] += 1
 
     def _time_collection(self, phase: str, _info: object) -> None:
         if phase == "start":
@@ -73,6 +73,23 @@ class Stopwatch:
         else:
             seconds = time.thread_time() - self._collection_began_s
             self._places["garbage collection"] += round(seconds / SAMPLE_EVERY_S)
+
+
+def _place_of(frame: FrameType | None) -> str:
+    callers = []
+    while frame and len(callers) < CALLERS_SHOWN:
+        module = frame.f_globals.get("__name__", "")
+        if module.startswith(("engine.", "webapp.")):
+            callers.append(f"{module}.{frame.f_code.co_name}")
+        frame = frame.f_back
+    return " < ".join(callers)
+
+
+def _print_waiting_tasks(_signal: int, _frame: FrameType | None) -> None:
+    tasks = (task for task in gc.get_objects() if issubclass(type(task), greenlet.greenlet))
+    places = Counter(_place_of(task.gr_frame) for task in tasks)
+    lines = [f"{count} waiting in {place}" for place, count in places.items() if place]
+    print(*lines, END_OF_TASKS, sep="\n", file=sys.stderr)
 
 
 def _plant(command_type: str) -> None:
@@ -90,6 +107,11 @@ def _plant(command_type: str) -> None:
     Rooms.submit = slow_submit  # type: ignore[method-assign]
 
 
+def _hang() -> NoReturn:
+    while True:
+        pass
+
+
 def main() -> None:
     # The backend patches the standard library, so it comes before all other imports of the server.
     backend = import_module("webapp.server.transport.eventlet_backend").serve
@@ -99,9 +121,13 @@ def main() -> None:
 
     def create_timed_app(*arguments: Any) -> Any:
         app, site = create_app(*arguments)
-        app.add_url_rule(ROUTE, view_func=Stopwatch().take)
+        app.add_url_rule(ROUTE, view_func=_hang if PLANTED_HANG in os.environ else Stopwatch().take)
         return app, site
 
+    if hasattr(faulthandler, "register"):
+        signal.signal(signal.SIGUSR1, _print_waiting_tasks)
+        # Unlike a handler in Python, this also works during a long call into C.
+        faulthandler.register(signal.SIGUSR1, all_threads=False, chain=True)
     if PLANTED in os.environ:
         _plant(os.environ[PLANTED])
     run(from_environment(os.environ), backend, create_timed_app, print)

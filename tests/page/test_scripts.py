@@ -146,6 +146,7 @@ def test_the_picture_of_gossip_agrees_with_the_run(seeds: range) -> None:
     [
         pytest.param("4166098275 1", id="a node keeps its value against a write with the same version"),
         pytest.param("4166098278 1", id="an answer from before a wipe arrives with one of the catch-up"),
+        pytest.param("4166098280 1", id="a node keeps its value against a late write that ties with it"),
         pytest.param("4166098293 1", id="a page joins during a catch-up"),
     ],
 )
