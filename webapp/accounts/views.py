@@ -377,6 +377,9 @@ def callback() -> AnyResponse:
 
 @provider_pages.errorhandler(Refused)
 def refused(error: Refused) -> AnyResponse:
+    if error.code == "not_invited":
+        # While one is stored, the page doesn't take another.
+        session.pop(_INVITATION, None)
     return make_response(sign_in_page(error), http_status(error.code))
 
 

@@ -199,6 +199,7 @@ def test_the_first_sign_in_needs_an_invitation_if_the_site_requires_one(oidc: Ma
     assert third.get(sent(third)).status_code == 303
     be(provider, user="mallory")
     assert second.get(sent(second)).status_code == 403
+    assert 'name="invitation"' in second.get("/account/sign-up").text, "a new link has no field to fill in"
     # A closed account can't sign in, whatever the provider says.
     be(provider, user="grace")
     known.store.set_deactivated(known.store.account_named("grace").id, deactivated=True)
