@@ -192,7 +192,10 @@ class CommonPrefix:
             return
         diverges_us = min(log.next_us(len(common)), previous.next_us(len(common)))
         run = _resume(self._prefix_of(room, log.entries), room, common, yield_or_stop, diverges_us)
-        self._prefix = Checkpoint(room, common, run, yield_control)
+        # This yields, too.
+        prefix = Checkpoint(room, common, run, yield_control)
+        if not is_replayed():
+            self._prefix = prefix
 
 
 def _resume(
