@@ -83,7 +83,10 @@ const CLAIMS = [
   // Two clusters slow down at the same time, however many requests each has made.
   ["Fast-forward: 200 requests", (f) => f.traffic?.pace === "fast" && !f.traffic.shared_beat_us],
   ["Fast-forward: up to 200 requests|The same cluster, 60 times as fast", (f) => f.traffic?.pace === "fast"],
-  ["Each cluster gets the same time|A slower one finishes fewer requests", (f) => f.traffic?.shared_beat_us],
+  [
+    "Both clusters run for the same amount of time|A slow one may finish fewer requests",
+    (f) => f.traffic?.shared_beat_us,
+  ],
   ["The stage shows one finished read each second", (f) => f.traffic?.pace !== "steady"],
   ["Far nodes get a request later", (f) => f.hasDistance && f.nodes.length > 1],
   ["But no node is far away", (f) => !f.hasDistance && f.cluster.datacenters.length < 2],
