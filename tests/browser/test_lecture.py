@@ -179,6 +179,8 @@ def test_paging_back_keeps_the_votes_and_a_what_if_goes_to_the_phones(
     expect(phone.locator(".toast")).to_contain_text("Your teacher sent you a run.")
     known.do("set_what_if", is_on=False)
     expect(phone.locator(".poll-note")).to_be_visible()
+    # The lesson's page is loaded again, and may get the question before the cluster.
+    expect(phone.locator("g.node[data-node=n3]")).to_have_attribute("data-status", "up")
     check_frame(subtests, "sent run", phone)
     with phone.expect_popup() as opened:
         phone.get_by_role("link", name="Open sent run").click()
