@@ -24,8 +24,6 @@ WITHIN_S = 280
 
 COMPILED = ROOT / "node_modules" / ".cache" / "node"
 
-# Files share a process, because starting one takes long. ``pytest tests/page -k keys`` runs the group of keys.test.js.
-TOGETHER = 3
 TRANSLATIONS = HERE / "lib" / "translations.test.js"
 SITE_LESSON = HERE / "lessons" / "site_lesson.test.js"
 PROTOCOLS = HERE / "rooms" / "protocols.test.js"
@@ -35,16 +33,11 @@ GOSSIP = HERE / "draw" / "gossip_property.test.js"
 STRIP = HERE / "draw" / "strip_property.test.js"
 WITH_A_SERVER = {script for script in HERE.rglob("*.test.js") if script.parent.name not in QUICK_FOLDERS}
 
-
-def grouped(scripts: set[Path]) -> list[list[Path]]:
-    ordered = sorted(scripts)
-    return [ordered[first : first + TOGETHER] for first in range(0, len(ordered), TOGETHER)]
-
-
+# ``pytest tests/page -k keys`` runs keys.test.js.
 SCRIPTS = pytest.mark.parametrize(
-    "scripts",
-    [[TRANSLATIONS], *grouped(WITH_A_SERVER - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS})],
-    ids=lambda scripts: " ".join(script.name.removesuffix(".test.js") for script in scripts),
+    "script",
+    [TRANSLATIONS, *sorted(WITH_A_SERVER - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS})],
+    ids=lambda script: script.name.removesuffix(".test.js"),
 )
 
 
@@ -60,16 +53,16 @@ def test_rules_load_without_a_page() -> None:
 
 @pytest.mark.slow
 @SCRIPTS
-def test_page(request: pytest.FixtureRequest, scripts: list[Path]) -> None:
-    run(request, scripts, r"--test-skip-pattern=/\(long\)$/")
+def test_page(request: pytest.FixtureRequest, script: Path) -> None:
+    run(request, script, r"--test-skip-pattern=/\(long\)$/")
 
 
 @pytest.mark.release("scripts")
 @SCRIPTS
-def test_page_for_long(request: pytest.FixtureRequest, scripts: list[Path]) -> None:
+def test_page_for_long(request: pytest.FixtureRequest, script: Path) -> None:
     """Run the tests whose names end in "(long)"."""
     # Node also applies the pattern to the parents of a test: its file (run.js) and the root. These must still run.
-    run(request, scripts, r"--test-skip-pattern=/(?<!\(long\)|\.test\.js|<root>|^)$/")
+    run(request, script, r"--test-skip-pattern=/(?<!\(long\)|\.test\.js|<root>|^)$/")
 
 
 @pytest.mark.slow
@@ -178,10 +171,10 @@ def test_a_mark_may_give_way_to_a_bar_at_the_strips_left_end() -> None:
     run_node([STRIP], {"STRIP_SEEDS": "8332196529 1"})
 
 
-def run(request: pytest.FixtureRequest, scripts: list[Path], which: str) -> None:
+def run(request: pytest.FixtureRequest, script: Path, which: str) -> None:
     # Below a path, an address that a script builds in another way than static/js/lib/urls.js leads nowhere.
-    server: Server = request.getfixturevalue("abroad" if TRANSLATIONS in scripts else "below_path")
-    run_with(server, scripts, which)
+    server: Server = request.getfixturevalue("abroad" if script == TRANSLATIONS else "below_path")
+    run_with(server, [script], which)
 
 
 def run_with(server: Server, scripts: list[Path], *options: str) -> None:
