@@ -171,6 +171,10 @@ def test_a_mark_may_give_way_to_a_bar_at_the_strips_left_end() -> None:
     run_node([STRIP], {"STRIP_SEEDS": "8332196529 1"})
 
 
+def test_a_fast_forward_does_not_promise_200_requests_in_a_comparison() -> None:
+    run_node([STRIP], {"STRIP_SEEDS": "10 1"})
+
+
 def run(request: pytest.FixtureRequest, script: Path, which: str) -> None:
     # Below a path, an address that a script builds in another way than static/js/lib/urls.js leads nowhere.
     server: Server = request.getfixturevalue("abroad" if script == TRANSLATIONS else "below_path")

@@ -192,8 +192,8 @@ class CommonPrefix:
             return
         diverges_us = min(log.next_us(len(common)), previous.next_us(len(common)))
         run = _resume(self._prefix_of(room, log.entries), room, common, yield_or_stop, diverges_us)
-        # This yields, too.
         prefix = Checkpoint(room, common, run, yield_control)
+        # Another request may have stored a longer one in the meantime.
         if not is_replayed():
             self._prefix = prefix
 
