@@ -1,7 +1,5 @@
 """Challenges with a mouse and a keyboard. tests/page/challenges/challenges.test.js has the rest."""
 
-import re
-
 import pytest
 from playwright.sync_api import Page, expect
 
@@ -29,13 +27,10 @@ def test_a_click_on_a_message_delays_it(server: Server, open_page: Open) -> None
     expect(page.locator(".challenge-result")).to_contain_text("Solved with 1 fault")
 
 
-@pytest.mark.parametrize(("old", "new"), [("", "course?q=challenges"), ("#play=sticky", "lessons/sessions#claim")])
-def test_the_list_and_a_removed_challenge_lead_to_the_course(
-    server: Server, open_page: Open, old: str, new: str
-) -> None:
+def test_the_page_without_a_challenge_leads_to_the_course(server: Server, open_page: Open) -> None:
     # In a site without a server, each page is a folder.
-    expected = server.address + (new if isinstance(server, Server) else re.sub("(?=[?#])", "/", new))
-    open_page(f"{server.address}challenges{old}", ready=lambda page: expect(page).to_have_url(expected))
+    expected = server.address + ("course?q=challenges" if isinstance(server, Server) else "course/?q=challenges")
+    open_page(f"{server.address}challenges", ready=lambda page: expect(page).to_have_url(expected))
 
 
 @pytest.mark.release("pages")

@@ -741,8 +741,7 @@ def test_a_cluster_continues_if_the_one_with_the_engine_is_removed(host: StaticH
 
 @pytest.mark.release("static-site")
 def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -> None:
-    # This one has moved.
-    page = open_page(f"{host.address}{LOST_ITEMS}/fix/", ready=lambda page: page.wait_for_url(f"**/{LOST_ITEMS}/"))
+    page = open_page(f"{host.address}{LOST_ITEMS}/", ready=bool)
     solve_lost_items(page)
 
 

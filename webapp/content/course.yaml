@@ -184,35 +184,3 @@ reports:
     lesson: data-centers
     system: Cortex
     source: https://github.com/cortexproject/cortex/issues/2351
-
-# Addresses of earlier versions, and where they lead now.
-moved:
-  lessons: course
-  lessons/quiz: course
-  incidents: course?q=incidents
-  my-cluster: scenario/cassandra
-
-  challenges/two_against_four: lessons/read-by-majority
-  challenges/one_spare: lessons/tune-w-r-n
-  challenges/fire_drill: lessons/how-many-may-fail
-  challenges/two_captains: lessons/who-is-down
-  challenges/wrong_clock: lessons/two-writers
-  challenges/double_count: lessons/values-that-merge
-  challenges/now_you_see_it: lessons/new-old-inversion
-  challenges/no_way_back: lessons/new-old-inversion
-  challenges/sticky: lessons/sessions
-  challenges/own_post: lessons/sessions
-  challenges/refresh: lessons/sessions
-  challenges/understudies: lessons/sloppy-quorums
-
-  scenario/smallest-quorums: lessons/tune-w-r-n
-  scenario/slow-node: lessons/tune-w-r-n
-  scenario/wiped-node: lessons/how-many-may-fail
-  scenario/same-write-again: lessons/fail-is-not-undone
-  scenario/one-way-cut: lessons/fail-is-not-undone
-  scenario/last-seat: lessons/compare-and-set
-  scenario/hint-lost: lessons/sloppy-quorums
-  scenario/ask-first: lessons/version-numbers
-  scenario/second-round: lessons/version-numbers
-  scenario/written-twice: lessons/version-numbers
-  scenario/written-once: lessons/version-numbers

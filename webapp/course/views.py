@@ -35,11 +35,6 @@ _EVERYDAY_TERMS = {"client", "crash", "node", "read", "write"}
 def _set_up(site: Site) -> None:
     site.public_pages += ["course", *(f"course/{chapter.name}" for chapter in OUTLINE.chapters), "course/rules"]
     site.public_pages += [f"incidents/{name}" for name in INCIDENTS]
-    site.moved |= OUTLINE.moved
-    # Earlier versions had a page for each report, and one for its fix.
-    site.moved |= {f"incidents/{name}/fix": f"incidents/{name}" for name in INCIDENTS}
-    for name, report in OUTLINE.reports.items():
-        site.moved |= dict.fromkeys((f"incidents/{name}", f"incidents/{name}/fix"), f"lessons/{report.lesson}")
     # Only pages that tell a question's story show its sentences.
     site.picked_texts["question.so_far"] = ["question."]
     # The engine picks most of a worksheet's sentences.

@@ -536,9 +536,8 @@ def number_and_slug(name: str) -> tuple[int, str]:
     match = _NAME.fullmatch(name)
     if match is None:
         raise BrokenLesson(LessonProblem(name, 1, "a lesson's name must be NN-slug, as in 22-my-lesson"))
-    # /lessons/quiz is an address of version 1.0, and redirects.
-    if len(match["slug"]) > SLUG_MAX or match["slug"] == "quiz":
-        raise BrokenLesson(LessonProblem(name, 1, f"a slug can have up to {SLUG_MAX} characters, and can't be quiz"))
+    if len(match["slug"]) > SLUG_MAX:
+        raise BrokenLesson(LessonProblem(name, 1, f"a slug can have up to {SLUG_MAX} characters"))
     return int(match["number"]), match["slug"]
 
 

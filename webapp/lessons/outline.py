@@ -55,7 +55,7 @@ class LinkedReport(ReportSource, frozen=True):
 
 
 class Outline(Struct, frozen=True, forbid_unknown_fields=True):
-    """The file course.yaml. ``moved`` has earlier paths and their new ones, without the first slash.
+    """The file course.yaml.
 
     ``retired_questions`` is like a chapter's ``questions``, for kinds that are in no check anymore.
     """
@@ -63,7 +63,6 @@ class Outline(Struct, frozen=True, forbid_unknown_fields=True):
     chapters: tuple[CourseChapter, ...]
     retired_questions: dict[str, str]
     reports: dict[str, LinkedReport]
-    moved: dict[str, str]
 
 
 class _Answers(Struct):

@@ -71,7 +71,6 @@ class Site(Parts):
         reserved_pool: For the jobs of classes, with ``quick_result``. Never let a stranger's request use it.
         public_pages: The paths that search engines may list, without the first slash. All other pages are ``noindex``.
         unlinked_pages: The paths that a static site needs although no page links to them, without the first slash.
-        moved: The paths that no longer have a page, and where they redirect to, both without the first slash.
     """
 
     def __init__[C: Connection](
@@ -136,7 +135,6 @@ class Site(Parts):
         self.texts: dict[tuple[frozenset[str], frozenset[str], str], PageTexts] = {}
         self.public_pages: list[str] = []
         self.unlinked_pages: list[str] = []
-        self.moved: dict[str, str] = {}
 
     def monitored[T](self, store: T) -> T:
         """Return a store of the site's database with monitoring."""

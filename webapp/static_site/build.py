@@ -51,8 +51,6 @@ _DOCS = "docs/"
 # The lessons' maps. All languages share them.
 _HINTS = "hints/"
 
-_REDIRECT = b'<!doctype html><meta http-equiv="refresh" content="0; '
-
 # The pictures that no page shows. A lesson's picture is also printed.
 _ONLY_FOR_LINKS = re.compile(r"static/\w+/pictures/(essay|challenges/.+|incidents/.+)\.png")
 
@@ -172,7 +170,7 @@ def service_worker(files: Files, folders: tuple[str, str], language_of: Mapping[
         folders: Those with a version in their name.
         language_of: The language of each file that only its readers need.
     """
-    needed = [name for name in files if not _ONLY_FOR_LINKS.fullmatch(name) and not files[name].startswith(_REDIRECT)]
+    needed = [name for name in files if not _ONLY_FOR_LINKS.fullmatch(name)]
     paths = {name.removesuffix("index.html"): language_of.get(name, "") for name in sorted(needed)}
     site = msgspec.json.encode({"version": content_hash(files), "folders": folders, "files": paths})
     return {"service-worker.js": b"self.site = %b;\n" % site + (STATIC / "js/local/service_worker.js").read_bytes()}
@@ -254,19 +252,8 @@ def render_pages(site: Site, language: Language, runtime: str, address: str | No
         if page.status_code != 200:
             raise CannotBuild(f"a page links to /{path}, which answers {page.status}")
         files[f"{folder}index.html"] = _URL.sub(relative, page.text).encode()
-    files |= _redirects(site, home)
     # Like a room's page, that of a run is a sandbox that search engines don't list.
     return files | {f"{home}r/index.html": files[f"{home}run/index.html"]}
-
-
-def _redirects(site: Site, home: str) -> Files:
-    """Return a page for each old address that leads to the new one. A host of static files can't redirect."""
-    files = {}
-    for path, target in site.moved.items():
-        page_path, mark, query = target.partition("?")
-        url = "../" * (path.count("/") + 1) + _as_folder(page_path) + mark + query
-        files[f"{home}{path}/index.html"] = _REDIRECT + f'{url}">'.encode()
-    return files
 
 
 def _as_folder(path: str) -> str:

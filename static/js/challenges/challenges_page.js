@@ -5,7 +5,6 @@ import { openAssignment } from "../learner/hand_in.js";
 import { byId, createElement } from "../lib/dom.js";
 import { announced, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { Game } from "./game.js";
 import { backLink } from "./labels.js";
@@ -24,10 +23,6 @@ function newRoot() {
 }
 
 async function open() {
-  // Links from version 1.0 have the name in their fragment.
-  const { play, solution } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  const fragment = solution ? `#${new URLSearchParams({ solution })}` : "";
-  if (play && /^\w+$/.test(play)) return location.replace(urlOf(`challenges/${play}${fragment}`));
   let root = newRoot();
   try {
     const { challenge, solution, cluster } = readLink(challenges);

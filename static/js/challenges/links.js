@@ -1,7 +1,7 @@
 /**
  * Links to challenges. What people make is in the fragment, so the server stores nothing:
  *
- *     challenges/SLUG           a built-in challenge. Links from version 1.0 have `challenges#play=SLUG`
+ *     challenges/SLUG           a built-in challenge
  *     challenges#custom=DATA    a teacher's challenge
  *     challenges#make=DATA      the form that makes a challenge from this cluster
  *
@@ -40,11 +40,13 @@ export function makerLink(cluster) {
  */
 export function readLink(builtIn, fragment = location.hash.slice(1)) {
   const slugInPath = currentPath().match(/^challenges\/(.+)/)?.[1];
-  const { play = slugInPath, custom, solution, make } = Object.fromEntries(new URLSearchParams(fragment));
+  const { custom, solution, make } = Object.fromEntries(new URLSearchParams(fragment));
   if (make) return { cluster: decode(make) };
-  if (!play && !custom) return {};
-  const challenge = custom ? { ...decode(custom), kind: "break", slug: "" } : builtIn.find(({ slug }) => slug === play);
-  if (!challenge) throw new Error(`unknown challenge: ${play}`);
+  if (!slugInPath && !custom) return {};
+  const challenge = custom
+    ? { ...decode(custom), kind: "break", slug: "" }
+    : builtIn.find(({ slug }) => slug === slugInPath);
+  if (!challenge) throw new Error(`unknown challenge: ${slugInPath}`);
   const best = bestScoreOf(challenge);
   if (custom && !(Number.isInteger(best) && best >= 0 && best <= FAULTS_MAX)) throw new Error("invalid solution");
   return { challenge, solution: solution && decode(solution) };

@@ -265,15 +265,10 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
   await student.shows(RESULT, "the best possible Ben read apple");
 });
 
-test("a link from version 1.0 opens its challenge", async () => {
-  assert.equal((await open("challenges#play=slow_mail")).text("h1"), "Slow mail");
-});
-
 test("a damaged link leads back to the course", async () => {
   for (const [path, back] of [
-    ["challenges#play=no%20name", "course?q=challenges"],
     ["challenges#custom=e30", "course?q=challenges"],
-    ["challenges#play=slow_mail&solution=WzFd", "lessons/read-by-majority"],
+    ["challenges/slow_mail#solution=WzFd", "lessons/read-by-majority"],
   ]) {
     const page = await open(path);
     await page.shows(".problem", "Couldn’t open");

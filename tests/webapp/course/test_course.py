@@ -91,9 +91,7 @@ def test_extras_and_their_lessons_link_to_each_other(server: Server) -> None:
         assert all(lesson in links(server, path) for path in paths + exercises), lesson
 
 
-def test_the_lists_of_version_1_lead_to_the_course(server: Server) -> None:
-    for path in ("/lessons", "/lessons/quiz?seed=5&beat=7", "/incidents"):
-        assert 'class="card chapter-row"' in fetch(server, path).text, path
+def test_an_unknown_chapter_has_no_pages(server: Server) -> None:
     assert fetch(server, "/course/none").status == fetch(server, "/course/none/questions").status == 404
 
 

@@ -106,9 +106,10 @@ def test_a_page_has_its_texts_its_source_and_its_run_for_the_sandbox(server: Ser
     assert endings(opened.all("operation").values()) == endings(Run(RUNS[name], SEED).operations.values())
 
 
-def test_a_report_that_is_no_case_leads_to_a_lesson_that_links_to_its_source(server: Server) -> None:
+def test_a_lesson_links_to_the_source_of_a_report_that_is_no_case(server: Server) -> None:
     assert OUTLINE.reports.keys() == WITHOUT_A_PAGE.keys()
     for name, report in WITHOUT_A_PAGE.items():
-        ending = lxml.html.fromstring(fetch(server, f"/incidents/{name}").text).get_element_by_id("lesson-ahead")
+        lesson = fetch(server, f"/lessons/{OUTLINE.reports[name].lesson}")
+        ending = lxml.html.fromstring(lesson.text).get_element_by_id("lesson-ahead")
         assert ending.xpath(".//a[@href=$source]/text()", source=report.source) == [report.title]
-    assert [fetch(server, path).status for path in ("/incidents/none", "/incidents/none/fix")] == [404, 404]
+    assert fetch(server, "/incidents/none").status == 404

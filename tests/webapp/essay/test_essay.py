@@ -38,10 +38,6 @@ def test_each_caption_and_button_in_the_catalog_is_in_some_clip() -> None:
     assert used == {code for code in codes if code.endswith(".detail") or ".button." in code}
 
 
-def test_the_earlier_essay_leads_to_this_one(server: Server) -> None:
-    assert fetch(server, "/why-your-read-was-old").text == fetch(server, "/").text
-
-
 def test_readers_leave_nothing_on_the_server(server: Server) -> None:
     page = lxml.html.fromstring(fetch(server, "/").text)
     for path in ("/", *page.xpath("//script/@src | //@data-figures")):

@@ -273,7 +273,6 @@ def visit(server: Server, path: str, **headers: str) -> tuple[str, str]:
     [
         ("course", "course", "en"),
         ("es/", "es/", "es"),
-        ("es/lessons", "es/course", "es"),
         ("course?q=gossip&lang=es", "es/course?q=gossip", "es"),
         ("es/course?lang=en", "course", "en"),
         ("es/course?lang=nonsense", "es/course?lang=nonsense", "es"),

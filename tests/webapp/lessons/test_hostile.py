@@ -170,8 +170,8 @@ def test_custom_entities_are_refused(tmp_path: Path) -> None:
         Library(tmp_path)
 
 
-@pytest.mark.parametrize("slug", ["quiz", "a" * (SLUG_MAX + 1)])
-def test_a_slug_without_a_valid_url_is_refused(tmp_path: Path, slug: str) -> None:
+def test_a_long_slug_is_refused(tmp_path: Path) -> None:
+    slug = "a" * (SLUG_MAX + 1)
     (tmp_path / f"17-{slug}.html").write_text(PROSE)
     (tmp_path / f"17-{slug}.yaml").write_text(EXPERIMENT)
     with pytest.raises(BrokenLesson, match="a slug can have"):

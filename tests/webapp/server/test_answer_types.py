@@ -28,7 +28,6 @@ FILES = {
     "GET /words/<version>/<language>/<path:script>.<suffix>",
 }
 PAGES_OR_REDIRECTS = {
-    "GET /",
     "GET /r/<room_id>",
     "POST /class/<class_id>/lti/student",
     "GET /lti/login",

@@ -100,11 +100,6 @@ def test_each_page_starts_with_a_link_that_skips_its_header(server: Server) -> N
         assert page.xpath("//main/descendant-or-self::*[@id=$id]", id=first.get("href")[1:]), path
 
 
-def test_a_link_to_the_home_page_with_a_scenario_opens_it(server: Server) -> None:
-    data = boot(fetch(server, "/?scenario=overlap&seed=7&lang=en").text)
-    assert (data["scenario"], data["seed"]) == ("overlap", 7)
-
-
 def test_every_setting_has_a_control_in_the_order_of_the_source() -> None:
     controls = {control.pop("name"): control for control in settings()}
     defaults = {name: control.pop("defaults") for name, control in controls.items()}

@@ -19,7 +19,6 @@ def test_the_site_answers_below_its_path(below_path: Server) -> None:
     # The site's own path needs no proxy, and monitoring has none.
     for path in ("healthz", "readyz", f"{start}healthz", f"{start}course"):
         assert ask(below_path, path).status == 200, path
-    assert ask(below_path, f"{start}es/incidents").headers["location"] == f"{start}es/course?q=incidents"
 
 
 def test_everything_on_a_page_is_below_the_path(below_path: Server) -> None:

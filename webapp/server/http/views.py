@@ -3,11 +3,10 @@
 import gc
 from urllib.parse import urlsplit
 
-from flask import Blueprint, Response, abort, redirect, render_template, request, send_from_directory
+from flask import Blueprint, Response, abort, render_template, request, send_from_directory
 from greenlet import greenlet
 from msgspec import Struct
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
-from werkzeug.wrappers import Response as BaseResponse
 
 from webapp import __version__, system
 from webapp.i18n.languages import site_root
@@ -29,13 +28,6 @@ blueprint = Blueprint("server", __name__)
 def _prevent_caching(response: Response) -> Response:
     response.headers.setdefault("Cache-Control", "no-store")
     return response
-
-
-@blueprint.before_app_request
-def _redirect_moved() -> BaseResponse | None:
-    if (target := site().moved.get(request.path[1:])) is None:
-        return None
-    return redirect(f"{request.script_root}/{target}", 301)
 
 
 @blueprint.get("/healthz")
