@@ -4,12 +4,6 @@ from engine.model.spelling import did_you_mean
 from quorumscope import _api, protocol
 
 _GET_STARTED = "To get started, see help(quorumscope.Simulation)."
-_NO_ADVICE = "Version 4.0 removed it, because Quorumscope gives no advice on real clusters."
-_REMOVED = {
-    "assess": _NO_ADVICE,
-    "Assessment": _NO_ADVICE,
-    "SearchSpace": "Version 4.0 removed it. Write keywords instead, as in qs.find(nodes=3, w=1).",
-}
 
 
 def look_up(name: str, namespace: dict[str, object], *, is_import: bool) -> object:
@@ -23,5 +17,5 @@ def look_up(name: str, namespace: dict[str, object], *, is_import: bool) -> obje
     if name in protocol.__all__:
         instead = f"For your own protocol, write quorumscope.protocol.{name}. {_GET_STARTED}"
     else:
-        instead = _REMOVED.get(name) or did_you_mean(name, _api.__all__) or _GET_STARTED
+        instead = did_you_mean(name, _api.__all__) or _GET_STARTED
     raise (ImportError if is_import else AttributeError)(f"quorumscope has no {name}. {instead}")

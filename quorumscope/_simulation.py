@@ -315,7 +315,7 @@ class Simulation(Shortcuts, ShowsReplay):
             elif name in SETTINGS:
                 intended = f"sim.settings.{name}"
             elif name == "check":
-                intended = "qs.check(sim), or sim.validate(command)"
+                intended = "qs.check(sim)"
             else:
                 raise unknown_attribute(self, name)
             raise AttributeError(f"Simulation has no attribute {name}. Did you mean {intended}?")

@@ -27,14 +27,6 @@ _OURS = "QUORUMSCOPE_"
 # Kubernetes sets variables such as QUORUMSCOPE_PORT_8000_TCP for a service that's called quorumscope.
 _KUBERNETES = re.compile(r"_PORT(_|$)|_SERVICE_")
 
-# Settings of earlier versions, and why they're gone.
-_REMOVED = {
-    "REDIS_URL": "each worker counts its rate limits alone",
-    "QUORUMSCOPE_CONNECTIONS": "QUORUMSCOPE_MEMORY limits the connections of an address",
-    "QUORUMSCOPE_COMMANDS_PER_ADDRESS": "addresses take turns by the time that they have used",
-    "QUORUMSCOPE_REQUESTS": "addresses take turns by the time that they have used",
-}
-
 # A line of the settings file. These values mean the same to systemd and to docker compose.
 _LINE = re.compile(
     r"""\s*(?P<name>[A-Za-z_]\w*)=[\ \t]*
@@ -227,13 +219,6 @@ def read_settings(environ: Mapping[str, str]) -> ServerSettings:
     return from_environment(_read_file(environ) | dict(environ))
 
 
-def leftover_warnings(environ: Mapping[str, str]) -> list[str]:
-    """Return a warning for each setting of an earlier version that has no effect anymore. Raises SettingError."""
-    variables = _read_file(environ) | dict(environ)
-    leftovers = [name for name in _REMOVED if variables.get(name)]
-    return [f"{name} has no effect since version 4.0: {_REMOVED[name]}. Remove it." for name in leftovers]
-
-
 def settings_file(environ: Mapping[str, str]) -> Path:
     """Return the path of the settings file. By default, it doesn't have to exist."""
     return Path(environ.get(SETTINGS_VARIABLE) or system.SETTINGS_FILE)
@@ -302,7 +287,7 @@ def _refuse_misspelled(names: Iterable[str]) -> None:
     """Raise SettingError for a variable that looks like one of ours, but isn't."""
     variables = {SETTINGS_VARIABLE, *(setting.variable for setting in SETTINGS.values())}
     for name in names:
-        if name.startswith(_OURS) and name not in {*variables, *_REMOVED} and not _KUBERNETES.search(name):
+        if name.startswith(_OURS) and name not in variables and not _KUBERNETES.search(name):
             # Most starts don't need this module.
             from difflib import get_close_matches
 

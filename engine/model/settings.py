@@ -29,15 +29,6 @@ ROUNDS_MAX = 7
 Group: TypeAlias = Literal["quorums", "requests", "repair", "conflicts", "network"]
 """The groups of the sandbox's panel, in order. The settings in quorums have their own controls, above the others."""
 
-# Protocols that were written for 3.1 may name these groups.
-_FORMER_GROUPS: dict[str, Group] = {
-    "replication": "requests",
-    "operations": "requests",
-    "expert": "requests",
-    "gossip": "repair",
-    "deletes": "conflicts",
-}
-
 
 def setting(
     group: Group, description: str, *, is_fixed: bool = False, needs: str = "", in_panel: bool = True, **limits: Any
@@ -283,7 +274,7 @@ class Setting(Struct, frozen=True):
 
     def __post_init__(self) -> None:
         groups = [group for group in get_args(Group) if group != "quorums"]
-        if self.group not in [*groups, *_FORMER_GROUPS]:
+        if self.group not in groups:
             raise ValueError(f"the group of {self.name} must be one of {', '.join(groups)}")
         if isinstance(self.default, str) and not self.choices:
             raise ValueError(f"the default of {self.name} is a str, so it needs choices")
@@ -300,8 +291,7 @@ class Setting(Struct, frozen=True):
             kind = Literal[tuple(self.choices)]  # type: ignore[invalid-literal]
         elif isinstance(self.default, bool):
             kind = bool
-        group = _FORMER_GROUPS.get(self.group) or cast(Group, self.group)
-        return Annotated[kind, setting(group, self.help, is_fixed=self.is_fixed)]
+        return Annotated[kind, setting(cast(Group, self.group), self.help, is_fixed=self.is_fixed)]
 
     def check(self, value: object) -> None:
         """Raise Refused("invalid") unless this is one of its values."""

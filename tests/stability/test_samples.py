@@ -66,9 +66,6 @@ REMOVED_SPELLINGS = {
     "qs.search(space=sim)": "space: Unknown setting",
     "qs.staleness(profile='EVEN')": "There's no argument profile. Did you mean latency?",
     "qs.staleness(trials=10).consistent_at['10']": "only for the numbers 0, 10",
-    "sim.check(qs.Heal())": "sim.validate(command)",
-    "qs.assess": "Version 4.0 removed it",
-    "qs.SearchSpace": "qs.find(nodes=3, w=1)",
     "qs.Node": "quorumscope.protocol.Node",
     "from quorumscope import handles": "quorumscope.protocol.handles",
 }

@@ -23,7 +23,7 @@ from webapp.settings import SETTINGS, SETTINGS_VARIABLE
 
 # The settings on this computer don't apply to tests. Above all, they must never write to the user's DATABASE_URL.
 for _name in list(os.environ):
-    if _name.startswith(("QUORUMSCOPE_", "REDIS_URL")) or _name in {setting.variable for setting in SETTINGS.values()}:
+    if _name.startswith("QUORUMSCOPE_") or _name in {setting.variable for setting in SETTINGS.values()}:
         del os.environ[_name]
 os.environ[SETTINGS_VARIABLE] = os.devnull
 # A proxy can't reach the test servers.

@@ -16,7 +16,7 @@ from engine.checks.history import WriteId, op_json
 from engine.model.changes import Change
 from engine.model.guarantees import JudgedGuarantee
 from engine.model.outcomes import Refused
-from webapp.cli.console import OneOf, ProgressBar, json_option, loads_protocols, old_exit_code_option, warn
+from webapp.cli.console import OneOf, ProgressBar, json_option, loads_protocols, warn
 from webapp.cli.status import Status, overall, status_help
 from webapp.histories import verdicts
 from webapp.histories.files import history_files, read_file
@@ -43,7 +43,6 @@ STDIN = "-"
 @click.option("--guarantee", type=OneOf(GUARANTEES), default="linearizability", show_default=True)
 @click.option("--initial", metavar="VALUE", default="", help="The value that all keys begin with: a number, or text.")
 @json_option
-@old_exit_code_option
 @loads_protocols
 def check(paths: tuple[str, ...], guarantee: JudgedGuarantee, initial: str, as_json: bool) -> None:
     """Check whether a history or a run keeps a guarantee. By default, that's linearizability.

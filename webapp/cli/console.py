@@ -53,16 +53,6 @@ class OneOf(click.Choice[str]):
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 
 
-def _warn_of_exit_code(_context: click.Context, _option: click.Parameter, is_given: bool) -> None:
-    if is_given:
-        warn("--exit-code is deprecated. The exit status now always has the verdict, so you can leave it out.")
-
-
-old_exit_code_option = click.option(
-    "--exit-code", is_flag=True, hidden=True, expose_value=False, callback=_warn_of_exit_code
-)
-
-
 def settings_or_fail(**options: str | int | None) -> ServerSettings:
     """Read the settings from their file and the environment. If one is invalid, exit with an error message.
 

@@ -41,7 +41,7 @@ from webapp.server.jobs.pool import JOB_S_MAX
 from webapp.server.limits.retention import wall_ms
 from webapp.server.logs import changed_settings
 from webapp.server.monitoring import SECRET, Diagnosis, Fault, doctor_signer
-from webapp.settings import SETTINGS, ServerSettings, SettingError, leftover_warnings, read_settings, settings_file
+from webapp.settings import SETTINGS, ServerSettings, SettingError, read_settings, settings_file
 from webapp.store.account_store import AccountStore
 from webapp.store.ballast import spare_space
 from webapp.store.database import Database, sqlite_url
@@ -121,7 +121,6 @@ def _findings() -> Iterator[Finding]:
         yield problem(f"Nothing else can be checked, because a setting is invalid. {error}")
         return
     yield from check_settings(settings)
-    yield from map(note, leftover_warnings(os.environ))
     yield check_creators(settings)
     yield check_lab()
     yield from check_system()

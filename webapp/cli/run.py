@@ -56,7 +56,6 @@ from webapp.cli.console import (
     fail,
     json_option,
     loads_protocols,
-    old_exit_code_option,
     settings_or_fail,
     warn,
 )
@@ -302,7 +301,6 @@ def scenarios(as_json: bool) -> None:
 @output_option
 @takes_player_options
 @json_option
-@old_exit_code_option
 @loads_protocols
 def find(
     nodes: int | None,

@@ -1,7 +1,6 @@
 """``quorumscope serve``: run the server."""
 
 import gc
-import logging
 import os
 from importlib import import_module
 from pathlib import Path
@@ -11,7 +10,7 @@ from urllib.parse import urlsplit
 import click
 
 from webapp.cli.console import fail, protocol_files, protocols_or_fail, settings_or_fail
-from webapp.settings import ALL_INTERFACES, ServerSettings, SettingError, leftover_warnings
+from webapp.settings import ALL_INTERFACES, ServerSettings, SettingError
 
 if TYPE_CHECKING:
     from webapp.server.transport.backend import Backend
@@ -40,7 +39,6 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
     if share and host:
         raise click.UsageError("Use either --share or --host.")
     settings = settings_or_fail(HOST=ALL_INTERFACES if share else host, PORT=port)
-    leftovers = leftover_warnings(os.environ)
     # Everything created during startup stays in memory, so garbage collection would only waste time. It's enabled
     # later.
     gc.disable()
@@ -56,8 +54,6 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
     strategies = protocols_or_fail(protocols or settings.protocols or ())
 
     def announce(address: str) -> None:
-        for warning in leftovers:
-            logging.getLogger(__name__).warning(warning)
         click.echo(f"Quorumscope is at {address}  (press Ctrl+C to stop)")
         if settings.is_shared:
             _announce_network(urlsplit(address).port)

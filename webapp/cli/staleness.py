@@ -11,22 +11,19 @@ from engine.model.outcomes import Refused
 from engine.model.settings import named
 from engine.pbs import Distance
 from engine.pbs import staleness as measure
-from webapp.cli.console import ProgressBar, fail, json_option, warn
+from webapp.cli.console import ProgressBar, fail, json_option
 from webapp.cli.options import refusal_of_option, seed_option, takes_settings
 
 
 @click.command(epilog=f"The latency profiles are {', '.join(PROFILES)}.")
 @takes_settings
-@click.option("--profile", hidden=True)
 @click.option("--trials", type=int, default=100_000, show_default=True, help="How many writes to simulate.")
 @click.option(
     "--at", metavar="MS,MS,...", default="0,10", show_default=True, help="When to read, in ms after the commit."
 )
 @seed_option
 @json_option
-def staleness(
-    settings: Configure, nodes: int | None, profile: str | None, trials: int, at: str, seed: int | None, as_json: bool
-) -> None:
+def staleness(settings: Configure, nodes: int | None, trials: int, at: str, seed: int | None, as_json: bool) -> None:
     """Measure how often reads are stale.
 
     This also shows how long reads and writes take. The model is WARS (Bailis et al., VLDB 2012). Each trial is a
@@ -51,9 +48,7 @@ def staleness(
     """
     if unused := [name for name in named(settings) if name not in ("n", "w", "r", "latency", "distance_us")]:
         fail(f"--set {unused[0]}: The model only has the settings n, w, r, latency, and distance_us.")
-    if profile:
-        warn("--profile is deprecated. Use --latency.")
-    profile = settings.latency or profile or "LNKD-DISK"
+    profile = settings.latency or "LNKD-DISK"
     n = settings.n or nodes or 3
     w = settings.w or 1
     r = settings.r or 1

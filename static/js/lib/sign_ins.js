@@ -243,13 +243,15 @@ function fromOlderVersion(id, { title, tokens }) {
   });
 }
 
-/** Each class also gets the `tokens` that older versions read, in case the site goes back to one. @param {SignIn[]} list */
+/**
+ * Return the list as it's stored. Without `tokens`, a class counts as damaged, also in a tab from before an upgrade.
+ * @param {SignIn[]} list
+ */
 export function storedList(list) {
   const classes = new Map();
   for (const signIn of list) {
-    const known = classes.get(signIn.id) ?? { title: signIn.title, tokens: {}, signIns: [] };
+    const known = classes.get(signIn.id) ?? { tokens: {}, signIns: [] };
     known.signIns.push(signIn);
-    if (signIn.isCurrent && signIn.lasts === "remembered") known.tokens[signIn.role] = signIn.token;
     classes.set(signIn.id, known);
   }
   return JSON.stringify([...classes]);

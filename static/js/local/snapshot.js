@@ -62,8 +62,6 @@ export async function readSnapshot(runtime, kind) {
  * @param {string} runtime @param {SnapshotKind} kind @param {StoredSnapshot} snapshot
  */
 export async function saveSnapshot(runtime, kind, snapshot) {
-  // Version 2.0 kept it there.
-  self.caches?.delete(DATABASE).catch(() => {});
   const store = await openStore("readwrite");
   const site = siteOf(runtime);
   // Keys are sorted, and an array comes after all strings. So this deletes all but the two that fit.

@@ -113,8 +113,6 @@ inBrowser(
     localStorage.setItem("quorumscope.account", JSON.stringify({ account: "ada", classes: [id] }));
     await (await newPage()).syncCookies();
     assert.equal((await newPage()).tokenFor(id, "teacher"), teacher);
-    const [[, known]] = JSON.parse(localStorage.getItem(CLASSES) ?? "");
-    assert.deepEqual(known.tokens, { student: fay });
     localStorage.clear();
     assert.deepEqual((await newPage()).signIns(), [unconfirmed(student(fay))]);
   },

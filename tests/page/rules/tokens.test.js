@@ -149,12 +149,6 @@ inBrowser("an older version's list is read, without its damaged entries", async 
   assert.deepEqual([fromAccount(), Object.keys(localStorage)], [[{ ...signIn, lasts: "account" }], [CLASSES]]);
 });
 
-inBrowser("an older version finds only the current, remembered tokens", async (browser) => {
-  const [, dev] = await addAll(browser.person("Fay"), browser.person("Dev"), browser.teacher({ lasts: "session" }));
-  const [[id, { title, tokens }]] = JSON.parse(localStorage[CLASSES]);
-  assert.deepEqual([id, title, tokens], ["math", "Math", { student: dev.token }]);
-});
-
 inBrowser("if the storage is full, the page keeps the list, and deletes nothing that's stored", async (browser) => {
   assert.equal(isListStored(), true);
   localStorage.setItem("quorumscope.account", "{}");

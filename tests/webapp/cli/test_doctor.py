@@ -125,12 +125,6 @@ def test_a_healthy_site_has_no_problems(proxy: Proxy, doctor: Callable[..., list
     assert doctor() == []
 
 
-def test_a_leftover_redis_url_is_one_note(proxy: Proxy, doctor: Callable[..., list[str]]) -> None:
-    proxy.edit = appending
-    [line] = doctor(REDIS_URL="redis://:hunter2@cache")
-    assert line.startswith("NOTE     REDIS_URL has no effect")
-
-
 @pytest.mark.parametrize("folder", ["other", "lab/empty"])
 def test_a_missing_lab_is_a_problem(
     proxy: Proxy, doctor: Callable[..., list[str]], monkeypatch: pytest.MonkeyPatch, tmp_path: Path, folder: str

@@ -11,8 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.http_client import fetch
-from tests.support.server import CONSOLE, Server
+from tests.support.server import CONSOLE
 from webapp.settings import SETTINGS, ServerSettings, SettingError, from_environment, read_settings
 
 FIELDS = {setting.variable: field for field, setting in SETTINGS.items()}
@@ -282,20 +281,6 @@ def test_an_invalid_setting_is_a_one_line_error() -> None:
     done = _serve(DATABASE_URL="http://hunter2@cache")
     _is_one_line(done, "DATABASE_URL must be")
     assert "hunter2" not in done.stderr
-
-
-@pytest.mark.server
-@pytest.mark.parametrize("places", [["environment"], ["file"], ["environment", "file"]], ids=" and ".join)
-def test_a_leftover_redis_url_gets_one_warning_and_stops_nothing(tmp_path: Path, places: list[str]) -> None:
-    url = "redis://:hunter2@cache"
-    file = tmp_path / "site.env"
-    file.write_text(f"REDIS_URL={url}\n" if "file" in places else "")
-    variables = {"REDIS_URL": url} if "environment" in places else {}
-    with Server(tmp_path / "data", QUORUMSCOPE_SETTINGS=str(file), **variables) as server:
-        assert fetch(server, "readyz").status == 200
-    [warning] = server.complaints.splitlines()
-    assert "warning REDIS_URL has no effect" in warning
-    assert "hunter2" not in server.errors
 
 
 @pytest.mark.slow

@@ -111,24 +111,10 @@ def test_a_folder_that_cannot_be_created_is_bad_input() -> None:
     assert run("lessons new 22-mine --folder ok/lessons").exit_code == 2
 
 
-@pytest.mark.parametrize(
-    ("old", "new"),
-    [
-        ("check violated --exit-code", "check violated"),
-        ("find --w 1 --r 1 --exit-code", "find --w 1 --r 1"),
-        ("staleness --trials 99 --profile YMMR", "staleness --trials 99 --latency YMMR"),
-    ],
-)
-def test_an_old_spelling_works_with_a_warning(old: str, new: str) -> None:
-    before, after = run(old), run(new)
-    assert (before.exit_code, before.stdout) == (after.exit_code, after.stdout)
-    assert re.fullmatch(r"quorumscope: --\S+ is deprecated\..*\n", before.stderr) and not after.stderr
-
-
 @pytest.mark.parametrize("command", ["check", "find", "run", "lab check", "lessons check", "doctor"])
 def test_the_help_has_the_statuses(command: str) -> None:
     text = run(f"{command} --help").stdout
-    assert "Exit status:" in text and "--exit-code" not in text
+    assert "Exit status:" in text
 
 
 def test_the_docs_have_every_status() -> None:

@@ -2,7 +2,7 @@
 
 import re
 
-from engine.model.settings import SETTINGS, Setting, named
+from engine.model.settings import SETTINGS, named
 from engine.scenarios.starts import STARTS, in_sandbox
 from tests.support import ROOT
 from webapp.rooms.views import settings
@@ -21,8 +21,3 @@ def used_settings() -> set[str]:
 def test_the_panel_has_the_settings_that_a_lesson_a_starting_point_or_a_guide_uses() -> None:
     in_panel = {setting["name"] for setting in settings() if setting["in_panel"]}
     assert in_panel & SETTINGS.keys() == used_settings()
-
-
-def test_a_protocol_can_still_name_a_group_of_3_1() -> None:
-    declaration = Setting("rounds", 2, group="gossip").declaration
-    assert declaration.__metadata__[-1].extra["group"] == "repair"
