@@ -24,7 +24,7 @@ from webapp.classroom.model.people import Member
 from webapp.classroom.model.state import ClassState, ReadState
 from webapp.i18n.catalog import Language, sentence
 from webapp.lab.exercises import HEADER
-from webapp.server.pieces import zip_pieces
+from webapp.server.pieces import ZIP_BYTES_PER_FILE, zip_pieces
 
 # If numbers have a decimal comma, spreadsheets expect semicolons between the cells.
 DecimalMark: TypeAlias = Literal["point", "comma"]
@@ -297,7 +297,14 @@ def code_archive(
                 if isinstance(item, ExerciseItem):
                     yield from _exercise_files(read_state, chapter, item, with_code, yield_control)
 
-    return zip_pieces(files())
+    return zip_pieces(files(), yield_control)
+
+
+def code_archive_bytes(state: ClassState) -> int:
+    """Return how much memory ``code_archive`` holds at its end, if every student has handed in every exercise."""
+    items = [item for by_key in assigned(state).values() for item in by_key.values()]
+    exercises = sum(isinstance(item, ExerciseItem) for item in items)
+    return ZIP_BYTES_PER_FILE * exercises * len(state.people.students)
 
 
 def _exercise_files(

@@ -375,4 +375,5 @@ def code(class_id: str) -> Response:
     archive = results.code_archive(
         classes.reader(class_id), partial(classes.with_code, class_id), site()[Rooms].yield_control
     )
-    return responses.download(responses.large(archive, "application/zip"), f"class-{class_id}-code.zip")
+    held_bytes = results.code_archive_bytes(classes.state(class_id))
+    return responses.download(responses.large(archive, "application/zip", held_bytes), f"class-{class_id}-code.zip")

@@ -9,6 +9,7 @@ from webapp.classroom.model import commands as c
 from webapp.classroom.model import events
 from webapp.classroom.model.chapters import ExerciseItem
 from webapp.i18n.catalog import ENGLISH
+from webapp.server.pieces import zip_pieces
 
 
 def table(book: Gradebook, decimal: results.DecimalMark = "point") -> list[str]:
@@ -106,4 +107,5 @@ def test_other_tasks_can_run_after_each_question_chapter_and_student() -> None:
         results.results_csv(lambda: book.state, {"c1": ""}, str, "point", ENGLISH, 0, lambda: pauses.append("table"))
     )
     b"".join(results.code_archive(lambda: book.state, book.with_code, lambda: pauses.append("archive")))
-    assert (pauses.count("table"), pauses.count("archive")) == (1 + 1 + 3, 3)
+    list(zip_pieces([], lambda: pauses.append("directory")))
+    assert (pauses.count("table"), pauses.count("archive")) == (1 + 1 + 3, 3 + pauses.count("directory"))

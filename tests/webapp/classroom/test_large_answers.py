@@ -10,6 +10,7 @@ import weakref
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
+from unittest.mock import Mock
 from zipfile import ZipFile
 
 import pytest
@@ -22,7 +23,8 @@ from webapp.classroom.model.chapters import ChallengeItem, ClassChapter, Exercis
 from webapp.classroom.people.admission import JoinRequest
 from webapp.classroom.registry import Classes
 from webapp.server.http import responses
-from webapp.server.pieces import zip_pieces
+from webapp.server.limits.usage import Sender
+from webapp.server.pieces import ZIP_BYTES_PER_FILE
 from webapp.settings import ServerSettings
 from webapp.store.log_store import Entry
 
@@ -122,11 +124,20 @@ def test_a_chapter_can_go_while_an_answer_is_read(
     small.classes.do(small.teacher, c.RestoreChapter("c2"))
 
 
-@pytest.mark.parametrize("count", [0, 501, pytest.param(70_000, marks=pytest.mark.slow)])
-def test_an_archive_can_have_any_number_of_files(count: int) -> None:
-    files = [(f"李/{number}.py", f"x = 'é{number}'") for number in range(count)]
-    with ZipFile(io.BytesIO(b"".join(zip_pieces(files)))) as archive:
-        assert [(name, archive.read(name).decode()) for name in archive.namelist()] == files
+def test_an_unread_archive_counts_the_memory_of_its_directory(
+    small: FilledClass, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(responses, "CHUNK_BYTES", 100)
+
+    def counted(path: str) -> int:
+        connection = Mock(is_closed=False, has_left=lambda: False)
+        connection.wait_for_turn.return_value = Sender("127.0.0.1", "download", lambda: False)
+        headers = {"Authorization": f"Bearer {small.token}"}
+        small.client.get(f"/classes/{small.id}{path}", headers=headers, environ_base={responses.CONNECTION: connection})
+        return connection.stream_bytes
+
+    exercises, students = 30, 4
+    assert counted("/code.zip") - counted("/results.csv") == exercises * students * ZIP_BYTES_PER_FILE
 
 
 @pytest.mark.release("server")
@@ -143,11 +154,3 @@ def test_no_request_builds_much_at_a_time(tmp_path: Path) -> None:
                 tracemalloc.stop()
             assert peak_bytes < 15_000_000, (method, path)
             assert held_bytes < 4_000_000, (method, path)
-
-
-def test_an_archive_with_more_files_than_its_short_count_can_be_read(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("webapp.server.pieces._FILES_MAX", 2)
-    content = b"".join(zip_pieces((name, name * 2) for name in "abc"))
-    assert b"PK\6\6" in content
-    with ZipFile(io.BytesIO(content)) as archive:
-        assert [archive.read(name) for name in archive.namelist()] == [b"aa", b"bb", b"cc"]

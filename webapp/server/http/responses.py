@@ -215,18 +215,18 @@ def large_json[T](value: T) -> JsonResponse[T]:
     return cast(JsonResponse[T], large(json_pieces(value), "application/json"))
 
 
-def large(pieces: Iterator[bytes], mimetype: str) -> Response:
+def large(pieces: Iterator[bytes], mimetype: str, held_bytes: int = 0) -> Response:
     """Return a response of any size. Beyond its first chunk, it's only computed as fast as the client reads it.
 
-    A client can take forever, so ``pieces`` should hold little between two of them. If it raises an error after the
-    first chunk, the connection breaks, and so the client knows that the response is incomplete.
+    A client can take forever, so ``pieces`` should hold little between two of them, apart from ``held_bytes``. If it
+    raises an error after the first chunk, the connection breaks, so the client knows that the response is incomplete.
     """
     first_chunk = _chunk(pieces)
     if len(first_chunk) < CHUNK_BYTES:
         return Response(first_chunk, mimetype=mimetype)
 
     if connection := request.environ.get(CONNECTION):
-        connection.stream_bytes = _COMPRESSOR_BYTES + _PIECES_BYTES
+        connection.stream_bytes = _COMPRESSOR_BYTES + _PIECES_BYTES + held_bytes
 
     @copy_current_request_context
     def next_chunk() -> bytes:
