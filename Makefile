@@ -58,7 +58,7 @@ help:
 	@echo "make check        run only the linters, the type checkers, and the rules for imports, and build the docs"
 	@echo "make format       format the Python, JavaScript, and CSS"
 	@echo "make generate     update the files that are made from the code, write dist/messages.pot, and check all translations"
-	@echo "make pictures     for a release, update the previews of links and the screenshots. Those for other screens go to dist/gallery"
+	@echo "make pictures     for a release, update the previews of links and the README's animation"
 	@echo "make bench        print the engine's figures, or those of one benchmark: NAME=load ARGS='--viewers 100'"
 	@echo "                  ($(BENCHMARKS))"
 	@echo "make lock         update requirements/ after a change to pyproject.toml. For the newest versions: ARGS=--upgrade"
@@ -120,7 +120,7 @@ generate: $(RUN_READY)
 pictures: $(TEST_READY) $(NODE_READY)
 	@$(PROVIDE) browser
 	$(BIN)/python -m tests.support.previews
-	TEST_PICTURES=1 $(PYTEST) -q -m '' tests/browser/test_pictures.py -k 'not gallery' $(ARGS)
+	TEST_PICTURES=1 $(BIN)/python -m pytest -q -m '' tests/browser/test_pictures.py $(ARGS)
 
 bench: $(TEST_READY) $(NODE_READY)
 	@$(if $(filter-out $(BENCHMARKS),$(NAME)),echo 'There is no benchmark $(NAME). Choose from: $(BENCHMARKS)' >&2; exit 2)

@@ -32,7 +32,6 @@ nav:
       - Teachers: start/teachers.md
       - Operators: start/operators.md
       - Python users: start/python.md
-      - gallery/README.md
   - Guides:
       - Teach:
           - guides/class.md

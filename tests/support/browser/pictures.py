@@ -1,4 +1,4 @@
-"""Set up a page for a screenshot, and compare it with the one in the docs."""
+"""Bring the sandbox into one of its main states."""
 
 from collections.abc import Callable
 
