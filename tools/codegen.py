@@ -1,11 +1,13 @@
 """Generate the protocol's TypeScript types and the reference from the code.
 
-``make generate`` updates all generated files, and a test checks that they're current.
+``make generate`` updates all generated files, and a test checks that those in Git are current. The types aren't in
+Git, so ``make check`` writes them first, with ``--only-types``.
 """
 
 import inspect
 import json
 import re
+import sys
 from collections.abc import Collection, Iterable, Iterator
 from types import UnionType
 from typing import get_args, get_origin
@@ -310,7 +312,6 @@ def measured() -> str:
 
 FILES = {
     "webapp/content/lessons/measured.json": measured,
-    "static/js/wire.d.ts": types,
     "static/js/model/operation_types.js": operations,
     "static/essay/opening.json": figures.first_file,
     "static/essay/figures.json": figures.second_file,
@@ -320,6 +321,12 @@ FILES = {
     "docs/reference/python.md": reference.python,
 }
 
+# tsconfig.json lets scripts import it as static/js/wire.js. In static/, it would get into wheels and the bundles' hash.
+TYPES_FILE = ROOT / "dist" / "types" / "wire.d.ts"
+
 if __name__ == "__main__":
-    for file, generate in FILES.items():
-        (ROOT / file).write_text(generate(), encoding="utf-8", newline="\n")
+    TYPES_FILE.parent.mkdir(parents=True, exist_ok=True)
+    TYPES_FILE.write_text(types(), encoding="utf-8", newline="\n")
+    if "--only-types" not in sys.argv:
+        for file, generate in FILES.items():
+            (ROOT / file).write_text(generate(), encoding="utf-8", newline="\n")

@@ -1,6 +1,6 @@
 """The socket events about rooms, and what each one does.
 
-The browser's types (static/js/wire.d.ts) are generated from these types.
+The browser's types (dist/types/wire.d.ts) are generated from these types.
 """
 
 from abc import ABC, abstractmethod

@@ -265,7 +265,7 @@ export class Page extends Elements {
 /**
  * The address of a run that's paused at a moment. The same commands always give the same run.
  * @param {number} until_ms
- * @param {[number, object][]} [commands] each with its time in ms, as a RoomCommand of static/js/wire.d.ts
+ * @param {[number, object][]} [commands] each with its time in ms, as a RoomCommand of dist/types/wire.d.ts
  * @param {{ scenario?: string, seed?: number, incident?: string }} [start]
  * @returns {Promise<string>}
  */

@@ -1,4 +1,4 @@
-"""Every answer that a script can read has a generated type (static/js/wire.d.ts).
+"""Every answer that a script can read has a generated type (dist/types/wire.d.ts).
 
 For a new one, return ``JsonResponse[SomeStruct]`` or ``JobStream[SomeJob]``, and run ``make generate``.
 """
@@ -9,7 +9,7 @@ from pathlib import Path
 
 from flask import Flask
 
-from tests.support import ROOT
+from tools import codegen
 from tools.http_answers import views_of
 from webapp.app import create_app
 from webapp.lti.views import blueprint as lti
@@ -50,7 +50,7 @@ def test_every_request_returns_a_page_a_file_or_a_generated_type(tmp_path: Path)
     with_lti.register_blueprint(lti)
     views = views_of(app) | views_of(with_lti)
 
-    generated = re.findall(r"Request extends `([A-Z]+) (.*)` \?", (ROOT / "static" / "js" / "wire.d.ts").read_text())
+    generated = re.findall(r"Request extends `([A-Z]+) (.*)` \?", codegen.types())
     typed = {f"{method} /{path}" for method, path in generated}
     not_pages = {request for request, view in views.items() if get_annotations(view).get("return") is not str}
     untyped = {request for request in not_pages if re.sub(r"<[\w:]+>", "${string}", request) not in typed}
