@@ -26,7 +26,7 @@ _SUBJECTS = get_args(Subject)
 class TimedRequest(Struct, eq=False):
     """A request that has begun. A stale read has missed the write that began at ``missed_us``, if that's the latest.
 
-    ``changes_before`` says how many changes the strip had seen by then. Time can't tell: it stands still in a pause.
+    ``changes_before`` says how many changes the strip had seen by then. Times can't order them during a pause.
     """
 
     is_read: bool

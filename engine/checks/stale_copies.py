@@ -14,7 +14,7 @@ from engine.model.values import Version
 
 
 class _Before(Struct, frozen=True):
-    """What there was when a write began: unread writes in progress, and the highest known version."""
+    """The state when a write began: unread writes in progress, and the highest known version."""
 
     unread: frozenset[str]
     highest_known: Version | None

@@ -78,13 +78,13 @@ class Room(Loaded):
 
     Attributes:
         principal: The allowance that it uses while it's watched.
-        payer: Who is charged for the time of its ticks.
+        payer: The sender that's charged for the time of its ticks: its class, or else a visitor's network.
         saved_us: The time that this process has last saved in the store.
         idle_until_s: Until then, nothing happens in the room. It's skipped, and its clock is behind until someone needs
             it.
         waiting: How many requests are waiting for the end of the current moment. The clock waits for them.
         last_tick: The number of the tick that has last advanced it.
-        stall: Why its clock can't go on, although it runs.
+        stall: Why its clock can't advance, although it isn't paused.
         is_interrupted: Whether a task has yielded in the middle of the run's code. Then only its time may be read.
     """
 

@@ -394,7 +394,7 @@ class Run:
             _check_ring(cluster.simulation.settings.nodes, cluster.simulation.settings.vnodes, "packed")
 
     def check_growth(self, command: RoomCommand) -> None:
-        """Raise Refused if a command would make the run too large. A stored one may already be, and can go on."""
+        """Raise Refused if a command would make the run too large. A stored run that's too large can continue."""
         match command:
             case _ if isinstance(command, OperationCommand) and command.key not in self._keys:
                 _check_keys(len(self._keys) + 1)

@@ -1,7 +1,7 @@
 """Notice when the server's own files are replaced while it runs, as by ``git pull`` or pip.
 
-It then goes on with what it has, because a lecture may be running. But child processes and late imports get the new
-code, so some things may fail until it's restarted.
+It keeps running the code that it has loaded, because a lecture may be in progress. But child processes and late imports
+get the new code, so some things may fail until it's restarted.
 """
 
 import logging

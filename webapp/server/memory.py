@@ -1,11 +1,11 @@
 """Count the bytes that visitors make the server hold, and keep each network within its share.
 
 Everything that a visitor can make large or numerous has a ``Reservation``. It's *in use*, or else *evictable*: an idle
-connection, an unread answer, or a room that its log can bring back. If a network needs room, its oldest evictable
-things go. Only if that isn't enough, something new is refused.
+connection, an unread answer, or a room that its log can bring back. If a network needs memory, its oldest evictable
+reservations are evicted. New ones are only refused if that isn't enough.
 
-Strangers must not push out a class at the same address. So each *principal*, the person whom an access token
-identifies, has an allowance, which isn't part of any network's share. A class's students have a limit together, and so
+Strangers must not push out a class at the same address. So each *principal*, the owner of an access token,
+has an *allowance*, which isn't part of any network's share. A class's students have a limit together, and so
 do its teachers, because anyone who has the join code can make up students.
 """
 
@@ -18,24 +18,27 @@ from msgspec import Struct, field
 
 from engine.model.outcomes import Refused
 
-# Parts of the server's limit: what all reservations can have, and those of one network. The rest is for garbage, for
-# the work of the moment, and for the allocator's gaps. With those, a network can add up to a quarter of the limit.
+# Fractions of the server's limit: for all reservations together, and for those of one network (its *share*). The rest
+# is for garbage, temporary data, and the allocator's gaps. Including those, a network can add a quarter of the limit.
 COUNTED = 0.8
 SHARE = 0.14
 
-# Parts of a share. Evictable things always get the first, so that a new connection lives until it has said who it's
-# from. The second is for memory that was evicted or released, but isn't free yet.
+# The fraction of a share that's always left for evictable reservations. A new connection is evictable, and has to
+# survive until its headers show who it's from.
 EVICTABLE_MIN = 0.08
+# The fraction of a share that a network may have on top, in memory that was evicted or released, but isn't free yet.
 NOT_YET_FREE = 0.12
-# What a network can still have while the server is full. The same goes for a class while classes fill it.
+# The fraction of its share that a network gets while the server is full. A class's limits shrink in the same way while
+# classes fill the server.
 SHARE_IF_FULL = 0.25
-# What idle rooms may keep when another room grows. Python keeps the memory of an evicted room for other small objects,
-# so the buffers of new sockets come on top of it.
+# The fraction of a share that idle rooms may keep when another room grows. Evicting them later wouldn't make space for
+# sockets: Python reuses its memory only for small objects, not for their buffers.
 IDLE_ROOMS_MAX = 0.6
 
-# Anything up to this size belongs to a connection, which has been checked already.
+# Reservations up to this size are never refused. Each belongs to a connection, whose own memory was checked already.
 TINY_BYTES = 16_000
-# Only things above this size can grow faster than evicted connections end.
+# Above this size, a reservation is also refused while too much evicted memory isn't free yet. Smaller ones can't pile
+# up faster than evicted connections close.
 SMALL_BYTES = 200_000
 
 # After trimming the heap, wait this many times as long as it took.
@@ -49,8 +52,8 @@ class Purpose(Struct, frozen=True, eq=False):
     """A reason to need memory.
 
     Attributes:
-        ceiling: It's refused if the network would have more than this part of its share in use. So whatever fills the
-            share, there's still room for the purposes with a higher ceiling.
+        ceiling: It's refused if the network would have more than this part of its share in use. So one purpose
+            can't fill the share, and there's always room for those with a higher ceiling.
         allowance: How many bytes each principal has for this.
         of_group: The part of the server's limit that the allowances of a group, such as a class's students, can take.
         leaves_garbage: Whether its memory may stay with the process until we trim the heap.
@@ -68,9 +71,10 @@ class Purpose(Struct, frozen=True, eq=False):
 
 
 ROOM = Purpose(0.74)
-# These never use the share. Their ceiling is a part of their group's limit, and only applies above an allowance.
+# A class's rooms never use a network's share. If a person's rooms exceed their allowance, they can still grow until
+# the class has used this ceiling of its limit.
 CLASS_ROOM = Purpose(0.5, allowance=3_000_000, of_group=0.22)
-# A class's own state refuses no hand-in, so it has no limit here. Its principal is the class.
+# A class's own state has no limit here, because a hand-in must never be refused for memory. Its principal is the class.
 CLASS = Purpose(1, allowance=math.inf, of_group=math.inf)
 # Enough for seven tabs, and for the largest class.
 SOCKET = Purpose(0.8, allowance=500_000, of_group=0.25, has_cycles=True)
@@ -211,7 +215,7 @@ class Memory:
             self._garbage_with_cycles += size if purpose.has_cycles else 0
 
     def spare_bytes(self, network: str) -> float:
-        """Return how much more a network may leave behind. That's negative if it isn't freed fast enough."""
+        """Return how much more unfreed memory a network may have. It's negative if memory isn't freed fast enough."""
         account = self._account(network)
         bytes_max = max(self.share(network), account.in_use + account.evictable) + NOT_YET_FREE * self.full_share
         return bytes_max - account.held - self._garbage[network]
@@ -248,7 +252,7 @@ class Reservation:
 
     Attributes:
         principal: The name of its allowance, or "". That's usually the owner of an access token: "group/person".
-        is_evicted: Whether it has been told to go.
+        is_evicted: Whether its owner has been asked to release it.
     """
 
     __slots__ = ("_memory", "_on_evict", "is_evicted", "network", "principal", "purpose", "size", "uses_allowance")
@@ -274,7 +278,7 @@ class Reservation:
 
     @property
     def _needs_allowance(self) -> bool:
-        """Whether it can't move to the share. Otherwise, each room that moved would let the others keep growing."""
+        """Whether it must stay in the allowance. A room that moved to the share would free allowance for the others."""
         return self.purpose is CLASS_ROOM and bool(self.principal)
 
     def fits(self, size: int, margin: float = 0.0) -> bool:
@@ -318,7 +322,7 @@ class Reservation:
             memory._trim_for(self.network)
 
     def offer(self, size: int) -> None:
-        """Count bytes that no one needs now. Their owner checks ``is_evicted`` at each tick."""
+        """Count bytes as evictable, without a callback. Their owner checks ``is_evicted`` at each tick."""
         self.move(self.network, "")
         self.record(size, on_evict=lambda: None)
 

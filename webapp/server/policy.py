@@ -1,7 +1,7 @@
-"""The rules for who may do what, and whose work goes first. ``webapp.app`` chooses the site's policy.
+"""The rules for permissions, and for whose work goes first. ``webapp.app`` chooses the site's policy.
 
-Rooms and connections can belong to a *realm*. The policy is only asked about realms and access tokens. All other rooms
-are open to anyone who knows their ID.
+Rooms and connections can belong to a *realm*. That's a class, but this package doesn't know about classes. The policy
+is only asked about realms and access tokens. All other rooms are open to anyone who knows their ID.
 """
 
 from collections.abc import Callable
@@ -31,7 +31,7 @@ class Policy[C](Protocol):
         return
 
     def anonymized(self, row: RoomRow, entries: list[Entry]) -> list[Entry]:
-        """Return a room's log for a link or a file: its commands name none of its realm's people."""
+        """Return a room's log for a link or a file, without the names of the realm's people."""
         return entries
 
     def page_of(self, realm: str) -> str | None:

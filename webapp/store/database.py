@@ -95,7 +95,7 @@ class Database:
             raise StoreFailed(str(error)) from error
 
     def _check_file(self) -> None:
-        """Raise StoreFailed if the open file has lost its name. SQLite would go on, but a restart would lose that."""
+        """Raise StoreFailed if the file was moved or deleted. SQLite would keep writing, but a restart loses that."""
         inode = None
         if self._file:
             with suppress(OSError):

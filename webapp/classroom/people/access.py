@@ -49,7 +49,7 @@ class Access(Struct, frozen=True):
 
     @property
     def principal(self) -> str:
-        """Whose time and memory this access uses. A revoked token can't use up those of its successor."""
+        """The name that its time and memory count for. It has the token's ID, so a revoked token uses its own."""
         return f"{self.class_id} {self.role}/{self.actor}/{self.next_id or self.token_id}"
 
 

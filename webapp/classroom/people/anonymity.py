@@ -35,8 +35,8 @@ def without_names(
 ) -> list[Entry]:
     """Return a log in which the keys, values, and lines that students have typed contain no student's name or ID.
 
-    A value changes in the same way whoever uses it, so the run stays the same in all other respects. The exception
-    is a key with a name in it: the ring may give its new spelling to other replicas.
+    Each text gets the same replacement in everyone's commands, so the run otherwise stays the same. The exception
+    is a key that contains a name: the ring may give its new spelling to other replicas.
     """
     typed: set[str] = set()
     for entry in entries:

@@ -207,7 +207,10 @@ class StudentData:
         return self._without_words(text, pseudonyms)
 
     def _erased_from_command(self, entry: Entry, scenario: str, *, is_own: bool = False) -> Entry:
-        """A key changes whoever uses it, so the run stays the same, unless the ring gives it to other replicas."""
+        """Return a command without the student's data.
+
+        A key is renamed in everyone's commands, so the run stays the same, unless the ring gives it to other replicas.
+        """
         erase = partial(self._erased_from_typed, scenario=scenario, is_own=is_own)
         in_line = partial(erase, pseudonyms=self._line_pseudonyms)
         return anonymity.change_typed(entry, partial(erase, pseudonyms=self._pseudonyms), in_line)

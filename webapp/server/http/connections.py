@@ -1,7 +1,7 @@
 """Track connections and requests. Close connections that stay idle for too long, or that are too many.
 
 A connection is *idle* while the server waits for a request on it: before the first one, during a slow one, and between
-two. WebSockets and requests that are being answered aren't idle. Only its memory limits how many a network has.
+two. WebSockets and requests that are being answered aren't idle. A network's connections are only limited by memory.
 """
 
 import io
@@ -39,7 +39,7 @@ Peer: TypeAlias = tuple[str, str]
 CLOSE_EVERY_S = 0.1
 CLOSE_AT_ONCE = 15
 
-# A new connection is idle until it has said who it's from. So this part of all connections is always left to idle ones.
+# This fraction of all connections is left for idle ones, because a new one is idle until its headers show its sender.
 IDLE_MIN = 0.1
 
 # Bodies are read and written in pieces of this size, because the servers copy each piece several times.
@@ -86,7 +86,7 @@ class Connections:
         try:
             self.idle(peer)
             connection.reserve_while_idle()
-            # This also halves the memory of idle connections, because the library has no buffers for them yet.
+            # Peeking also halves the memory of idle connections, because the library has no buffers for them yet.
             if self._must_wait(connection.peek()):
                 connection.wait_to_begin("new connection")
             yield connection
@@ -98,7 +98,7 @@ class Connections:
                 del self._open[peer]
 
     def _must_wait(self, head: bytes) -> bool:
-        """Return True if a class is waiting, and this isn't from one. The library would parse it out of turn."""
+        """Return True if a class is waiting, and this request isn't from one. Even parsing it then has to wait."""
         if not head or not self._processor.is_class_waiting:
             return False
         credentials = _CREDENTIALS.findall(head.decode("latin-1"))[:2]
@@ -258,7 +258,7 @@ def _counted(
     """Yield a response, and count each of its parts until the client has read it."""
     connection: TcpConnection = environ[CONNECTION]
     for number, part in enumerate(response):
-        # A view is of something that all requests share.
+        # A memoryview points into a cache that all requests share, so only the piece that's being sent counts.
         size = PIECE_BYTES if isinstance(part, memoryview) else len(part)
         try:
             connection.reserve_for_response(size + 2 * min(size, PIECE_BYTES))

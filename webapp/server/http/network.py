@@ -96,8 +96,9 @@ def is_forwarded() -> bool:
 def is_local() -> bool:
     """Return True if a request comes from someone at this computer.
 
-    The address of a proxy or a tunnel is often this computer's, too. One that only passes bytes on still shows in the
-    address that the browser has asked for. A script can forge that, unless the site's address is set.
+    The address of a proxy or a tunnel is often this computer's, too. If it adds no headers, the Host header still
+    gives it away, because the browser has asked for its address. A script can forge that header, unless the site's
+    address is set.
     """
     if site().settings.has_proxy or any(name.startswith(_PROXY_HEADERS) for name in request.environ):
         return False

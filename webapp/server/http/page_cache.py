@@ -18,7 +18,7 @@ _BYTES_PER_PAGE = 2_000
 # Like the site's listed pages, these only depend on their address, and on the files of the installation.
 _FILES = ("docs.file", "server.texts", "player.element")
 
-# The others are added to each response.
+# Only these are cached. The other headers are added to each response later.
 _KEPT_HEADERS = ("Content-Type", "Content-Encoding", "Content-Disposition", "Cache-Control", "ETag", "Last-Modified")
 
 

@@ -16,7 +16,7 @@ _SIZE_CLASS_MAX = 7
 
 
 def limit_requests(app: Flask, site: Site) -> None:
-    """Add the hooks that do so. Views say with ``costs`` which limits apply to them."""
+    """Add the hooks that make requests wait for their turn. Views say with ``costs`` which limits apply to them."""
 
     def cost() -> Cost:
         return getattr(app.view_functions.get(request.endpoint or ""), "cost", Cost(0))
@@ -35,7 +35,7 @@ def limit_requests(app: Flask, site: Site) -> None:
         if connection := request.environ.get(CONNECTION):
             sender = structs.replace(connection.wait_for_turn(group, route), has_left=connection.has_left)
             if connection.is_closed:
-                # No one can read it, and an error page would take time out of turn.
+                # No one can read the answer, so don't spend time on an error page.
                 return Response(status=503)
         else:
             principal = site.sockets.principal_of(request.environ)

@@ -240,7 +240,7 @@ class StaticCache:
         if answer is not None:
             status, headers, content = answer
             start_response(status, list(headers))
-            # A view doesn't count as the memory of this request.
+            # A memoryview isn't counted as this request's memory, because all requests share the content.
             return [cast(bytes, memoryview(content))]
         environ["HTTP_ACCEPT_ENCODING"] = encoding
         response = Response.from_app(self._app, environ, buffered=True)

@@ -12,7 +12,7 @@ from webapp.server.jobs import Answer, Emit, Job, decoded
 # The only field of the answer if the time wasn't enough.
 UNFINISHED = "unfinished"
 
-# Python only pretends that it has arrived. Every system has this one, and nothing else here handles it.
+# No real signal is sent: ``interrupt_main`` only calls its handler. Every system has this one, and it's unused here.
 _SIGNAL = signal.SIGABRT
 
 

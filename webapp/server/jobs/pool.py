@@ -20,15 +20,16 @@ from webapp.server.jobs.plugins import SOURCES
 from webapp.server.limits.scheduling import CHECK_EVERY_S, FairQueue, Turn
 from webapp.server.limits.usage import SERVER, Sender, Usage
 
-# How many long jobs can run at a time. Short ones have their own places, and one more. So an address can run two kinds
-# of them, and a flood of one kind delays no other.
+# How many long jobs can run at a time. Short jobs have a separate queue, with one place more. So one address can run
+# two kinds of short jobs at the same time, and a flood of one kind doesn't delay the other.
 CHILDREN = 2
 
 # How many requests can wait for a child process. That's enough for a class that opens the same page. Beyond this limit,
 # the server says that it's busy.
 WAITING_MAX = 200
 
-# A job is charged for as long as it has a process. Jobs can take many seconds, so that's remembered for longer.
+# A job is charged for as long as it has a process. Jobs can take many seconds, so their usage fades more slowly than
+# that of the server's own process.
 HALF_LIFE_S = 30.0
 
 # The processor time that ``quick_result`` first gives a job. Hand-ins take a few hundredths of a second.
@@ -183,7 +184,7 @@ class Pool:
         ended = False
         try:
             child.send(job)
-            # It may have a whole log, and its visitor may never read the output.
+            # Free the job now. It may hold a whole log, and its visitor may never read the output.
             del job
             for line in child.lines():
                 ended = line.startswith((DONE, ERROR))
@@ -206,7 +207,8 @@ class Pool:
     def quick_result(self, job: Job, visitor: Sender | None) -> Answer:
         """Like ``result``, for a job that's usually quick. If it isn't, it starts over with the long ones.
 
-        So a quick job never waits for a slow one to end, whatever visitors make of its input. People take turns.
+        So a quick job never waits for a slow one, even if a visitor's input makes jobs slow. Each person
+        is a separate group in the queue, so people take turns.
         """
         sender = structs.replace(visitor, group=visitor.principal) if visitor else None
         first_try = FirstTry(job.encode().decode(), QUICK_S)

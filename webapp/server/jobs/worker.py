@@ -41,7 +41,7 @@ def main(megabytes: int, processor_s: int, niceness: int, lifeline: int) -> None
             system.limit_processor_time(processor_s)
             emit(last_line(line, emit))
     except MemoryError:
-        # Even an answer needs memory, and a new process starts with all of it.
+        # Exit, because even writing an error needs memory. The server starts a new process.
         os._exit(OUT_OF_MEMORY)
 
 

@@ -2,7 +2,8 @@
 
 A full collection visits every object of every room and class, and nothing can interrupt it. On a busy server, that
 takes half a second, and usually finds nothing, because rooms and requests break their own cycles. Python would start
-one whenever there are many new objects. We only do that if the process has grown in a way that nothing explains.
+one whenever there are many new objects. We only start one if the process has grown more than the memory that's
+counted for visitors.
 """
 
 import gc
@@ -23,7 +24,8 @@ _NEVER = 2**31 - 1
 # How much the process may grow. Caches and replays aren't counted exactly.
 UNEXPLAINED_BYTES_MAX = 30_000_000
 AFTER_CONNECTIONS_BYTES_MAX = 15_000_000
-# The work of the moment, such as a large frame, is gone before this many checks have seen it. Garbage isn't.
+# Only collect if the process is too large in this many checks in a row. Temporary data, such as a large frame, is
+# freed sooner, but garbage stays.
 CHECKS_IN_A_ROW = 12
 CHECK_EVERY_S = 0.25
 
@@ -40,7 +42,7 @@ class Collector:
         self._process = psutil.Process()
         # A process doesn't shrink right away when the count does.
         self._counted_peak = 0
-        # What it needs in addition, as far as collections have shown.
+        # What the process needs besides the counted memory: the most that was left after any full collection.
         self._own_bytes = math.inf
         self._checks_too_large = 0
 
@@ -50,7 +52,7 @@ class Collector:
         gc.freeze()
         gc.set_threshold(_YOUNG_AFTER, _MIDDLE_AFTER, _NEVER)
         gc.enable()
-        # Otherwise, garbage could later fill the heap's gaps unnoticed.
+        # Return the heap's free gaps before measuring. Otherwise, garbage could fill them without growing the process.
         system.trim_heap()
         self._own_bytes = self._uncounted_bytes()
 
@@ -63,7 +65,7 @@ class Collector:
     def collect_after_connections(self) -> None:
         """Collect now if many connections or large bodies have ended, and their memory hasn't come back."""
         if self._has_grown_by(AFTER_CONNECTIONS_BYTES_MAX):
-            # Most of them are young, and that's quick.
+            # Most of their objects are new, so a quick collection of the young generations may be enough.
             gc.collect(1)
         if self._has_grown_by(AFTER_CONNECTIONS_BYTES_MAX):
             self._collect_all()
@@ -83,7 +85,7 @@ class Collector:
     def check_forever(self, sleep: Callable[[float], object]) -> None:
         while True:
             sleep(CHECK_EVERY_S)
-            # Measuring opens a file, which fails while connections have them all.
+            # Measuring opens a file, which fails while connections use all file descriptors.
             with suppress(OSError):
                 self.collect_if_grown()
 

@@ -1,6 +1,6 @@
-"""Let others have a turn while the engine takes long.
+"""Interrupt a long call into the engine, so that other tasks can run.
 
-Most of its calls take less than a millisecond. But a single command can take seconds in a large cluster, for example
+Most calls take less than a millisecond. But a single command can take seconds in a large cluster, for example
 if a frozen node continues with 20,000 messages. The engine has no clock, so it can't know when to yield. Instead, a
 timer's signal interrupts it, and the handler waits for the next turn. That changes nothing in a run, because the engine
 is pure. The same goes for parsing and rendering a lesson.
@@ -24,9 +24,11 @@ CHECK_EVERY_S = 0.005
 
 # These only compute, and change nothing that others use, apart from a room's run.
 _PURE = ("engine.", "webapp.lessons.", "webapp.player.files", "webapp.i18n.text_validation")
-# Everything calls the engine's vocabulary, also in the middle of its own changes. So that's treated like a library.
+# The server's code also calls ``engine.model``, even halfway through changing shared state. So that package counts as
+# a library: it's only interrupted if its caller is pure.
 _VOCABULARY = "engine.model."
-# Others must not see half of a module. And a copy's original may be in use, so it has its own way to yield.
+# Other tasks must not see a module that's half imported. And they could change a run while it's being copied, so the
+# code for copies decides itself when to yield.
 _NEVER_INTERRUPTED = ("importlib", "engine.kernel.copying")
 
 # Returns a context that keeps others away from what the interrupted task is changing.
@@ -36,7 +38,7 @@ _guard: ContextVar[Guard | None] = ContextVar("guard", default=None)
 
 
 class Interrupts:
-    """The interruptions of this thread's tasks. One that holds the ``lock`` is only interrupted inside ``allowed``.
+    """The interruptions of this thread's tasks. A task that holds ``lock`` is only interrupted in ``allowed``.
 
     Args:
         stretch_s: Returns the processor time since the last switch between tasks.
@@ -61,7 +63,7 @@ class Interrupts:
 
     @contextmanager
     def allowed(self, guard: Guard) -> Iterator[None]:
-        """Inside, an interruption releases the lock, unless the task has taken it more than once."""
+        """In this block, an interruption releases the lock, unless the task has taken it more than once."""
         token = _guard.set(guard)
         try:
             yield
@@ -69,7 +71,7 @@ class Interrupts:
             _guard.reset(token)
 
     def yield_if_due(self) -> None:
-        """Interrupt this task here, if it has run for long. That's for long work that isn't pure."""
+        """Interrupt this task here, if it has run for long. The timer skips impure code, so that has to call this."""
         if self._stretch_s() < DUE_AFTER_S:
             return
         depth = self._lock.own_depth
@@ -81,7 +83,8 @@ class Interrupts:
                 self._wait_for_turn()
 
     def _on_timer(self, frame: FrameType | None) -> None:
-        # The garbage collector calls Python code, but has its lists on the stack, which a switch would move away.
+        # The garbage collector can call Python code. It keeps its lists on the C stack, which greenlet moves when it
+        # switches tasks, so never switch during a collection.
         if self._stretch_s() >= DUE_AFTER_S and not self._is_collecting and _is_pure(frame):
             self.yield_if_due()
 

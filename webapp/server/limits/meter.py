@@ -32,8 +32,9 @@ _log = logging.getLogger(__name__)
 class ProcessorClock:
     """This thread's processor time in seconds. It's never more than ``EXACT_EVERY_S`` ahead, and never goes back.
 
-    Reading it exactly is a system call. Tasks switch very often, so in between, the wall clock stands in.
-    A short wait then counts as work, and the next task gets that much for free. A busy server has no such waits.
+    Reading it exactly is a system call, which is too slow for every switch between tasks. So between two exact
+    readings, it adds the wall clock's time. If the process is idle then, one task is charged too much, and the next one
+    too little. That doesn't matter, because the order only counts on a busy server, which isn't idle.
     """
 
     def __init__(self) -> None:
@@ -72,7 +73,7 @@ class Meter:
         self._current = _charge.get()
         self._stretch_began_s = self._charged_s = self._collection_began_s = 0.0
         self._collecting_s = 0.0
-        # The longest part of the stretch so far, and its cause.
+        # A stretch has a part for each payer and cause. This is the longest one so far: its seconds, and its cause.
         self._longest_part = 0.0, ""
         self._unreported: deque[tuple[str, float, float]] = deque()
 
@@ -105,7 +106,7 @@ class Meter:
 
     @contextmanager
     def working_for(self, sender: Sender, cause: str) -> Iterator[None]:
-        """Like ``work_for``, but only inside."""
+        """Like ``work_for``, but only inside the ``with`` block."""
         before = _charge.get()
         self.work_for(sender, cause)
         try:

@@ -1,7 +1,8 @@
 """Decide whose work runs next, so that no one keeps the others waiting.
 
-``FairQueue`` orders all work by its ``Usage``. ``Processor`` uses it for the turns of the server's own process, and
-``LongWork`` for work that can't be a job, because its result stays in this process. That's mostly replaying a log.
+A *turn* is a task's right to run, and a *place* is room for one running turn. ``FairQueue`` hands out turns in the
+order of their senders' ``Usage``. ``Processor`` uses it to share the server's own process. ``LongWork`` uses it for
+work that can't go to a child process, because its result is needed here. That's mostly replaying a log.
 """
 
 import _thread
@@ -28,38 +29,42 @@ RETRY_S = 2
 # How often to check whether a visitor is still waiting.
 CHECK_EVERY_S = 0.5
 
-# For the time of the server's own process. Its turns are short, and no one should wait for long.
+# After this long, processor time that an account has used counts half. It's short, because a newcomer goes first until
+# it has used as much as the others, and they wait for about this long.
 HALF_LIFE_S = 0.5
 
-# Strangers get a turn at least this often. A flood of new connections can use up their tenth without taking any.
+# Visitors outside of classes run at least this often, even if they've used up their share (``usage.OTHERS_MIN``).
+# Reading new connections is charged to that share without a turn, so a flood of them could starve the queue.
 OTHERS_EVERY_S = 0.25
 
-# Waiting for the first turn needs no memory, so there's room for a large class that opens a lesson.
+# How many requests can do long work at a time, and how many can wait. One that hasn't started holds no memory, so
+# the queue can be long enough for a large class that opens a lesson.
 PLACES = 4
 WAITING_MAX = 2_000
 
-# After this much processor time, work makes room for others, and needs one of fewer places. It keeps its memory while
-# it waits, so only little of it can.
+# After this much processor time, work moves to a second queue with fewer places, so that quick work isn't stuck behind
+# it. It keeps its memory while it waits there, so that queue is short.
 SLOW_AFTER_S = 1.0
 SLOW_PLACES = 2
 SLOW_WAITING_MAX = 4
 
 PROCESSOR_S_MAX = 30.0
 
-# No one knows how large a replay is before it ends, but it only grows so fast. Short ones aren't counted.
+# A replay's memory isn't known until it ends, so it's estimated from its processor time. Short ones aren't counted.
 COUNTED_AFTER_S = 0.3
 BYTES_PER_S = 4_000_000
 WORK_BYTES_MAX = 20_000_000
 
-# Yield to other tasks after working for this long. A slice of work takes about as long again at most.
+# Yield to other tasks after working for this long. The time is only checked between steps, so a task may run for about
+# twice as long.
 STRETCH_S = 0.001
 
-# The server's own work that no one is waiting for, such as deleting old rooms. It takes turns like a network.
+# The server's own work that no one is waiting for, such as deleting old rooms. It queues like a visitor's.
 BACKGROUND = Sender("background")
 
 
 class Turn:
-    """A place in the queue. While it waits, ``decided`` is a lock that opens once it starts, or is refused."""
+    """A request to run. While it waits, ``decided`` is a lock that's released once it starts, or is refused."""
 
     __slots__ = ("account", "decided", "is_refused", "visitor")
 
@@ -67,22 +72,22 @@ class Turn:
         self.visitor = visitor
         self.account = visitor.account
         self.is_refused = False
-        # An event would take several times as long.
+        # A lock, because ``threading.Event`` is several times slower.
         self.decided: threading.Lock | None = None
 
 
-# The waiting turns by account and group. Of those that have used equally much, the first one is next.
+# The waiting turns by account and group. If two have used the same time, the earlier one is next.
 _Line: TypeAlias = dict[str, dict[str, deque[Turn]]]
 
 
 class FairQueue:
     """The work that runs or waits, in the order of its ``usage``.
 
-    Each group has one place at a time. If there are several, one is always free for another account, and a class gets
-    an extra one if others have them all.
+    Each group of requests runs one turn at a time. If there are several places, no account gets all of them. And if
+    strangers have them all, a class gets an extra one.
 
     Args:
-        others_every_s: However busy classes are, someone else gets a place after this long.
+        others_every_s: However busy classes are, a visitor outside of them gets a place after this long.
     """
 
     def __init__(
@@ -100,7 +105,7 @@ class FairQueue:
         self._places = places
         self._places_of_account = max(1, places - 1)
         self._waiting_max = waiting_max
-        # No task waits while it has this lock. So it needn't be a green one, which is slower.
+        # No task yields while it holds this lock. So it doesn't need a lock for green threads, which is slower.
         self._lock = _thread.RLock()
         self._running: set[Turn] = set()
         self._server: _Line = {}
@@ -112,10 +117,10 @@ class FairQueue:
     def wait(self, visitor: Sender, *, can_cancel: bool = True) -> Turn:
         """Wait for a place, and return the turn that must be ended.
 
-        If too many wait, the largest group of the account with the most loses its latest one. Classes are spared.
+        If too many wait, the latest turn of the account with the most is refused. Strangers' turns are refused first.
 
         Raises:
-            Refused: busy for that one, or canceled if the visitor has left, unless they can't cancel.
+            Refused: busy if this turn is refused, or canceled if the visitor has left and ``can_cancel`` is set.
         """
         turn = Turn(visitor)
         with self._lock:
@@ -227,13 +232,13 @@ class FairQueue:
         return None
 
     def _refuse_one(self) -> None:
-        """Refuse the latest turn in the largest group of the account with the most. Of equals, take the newest."""
+        """Find the account with the most waiting turns, and refuse the latest turn of its largest group."""
 
         def turn_count(groups: dict[str, deque[Turn]]) -> int:
             return sum(map(len, groups.values()))
 
         line = self._others or self._classes or self._server
-        # Reversed, because max returns the first of equal items.
+        # In a tie, take the newest. That needs the reverse order, because max returns the first of equal items.
         groups_of_busiest = max(reversed(line.values()), key=turn_count)
         largest_group = max(reversed(groups_of_busiest.values()), key=len)
         turn = largest_group[-1]
@@ -257,7 +262,7 @@ class FairQueue:
 
 
 class FairLock:
-    """A reentrant lock that goes to those who wait in the order of their ``usage``."""
+    """A reentrant lock. Waiting tasks get it in the order of their senders' ``usage``."""
 
     def __init__(self, usage: Usage) -> None:
         self._queue = FairQueue(usage, places=1)
@@ -326,7 +331,8 @@ class Processor(Turns):
     def wait_for_turn(self, sender: Sender, *, can_cancel: bool = False) -> None:
         """Wait for a sender's turn. Raises Refused("canceled") if they can cancel, and have left."""
         turn = self._queue.wait(sender, can_cancel=can_cancel)
-        # So whoever is next is chosen after this turn has been charged, and its task can be next again.
+        # End the turn from a new task, which only runs once this one yields. By then, this turn's time is charged, and
+        # this task may be in the queue again, so the choice of the next turn takes both into account.
         self._spawn(self._queue.end, turn)
         self._turn_began_s = self._clock()
 
@@ -360,7 +366,7 @@ _current: ContextVar[_Work | None] = ContextVar("work", default=None)
 
 
 class LongWork:
-    """The long work of all requests. Visitors take turns, so little of it is in memory at a time.
+    """The long work of all requests. Only a few run at a time, which limits their memory.
 
     Args:
         time_slice: Lets other tasks run if it's time.
@@ -402,7 +408,7 @@ class LongWork:
         finally:
             _current.set(None)
             reservation.release()
-            # Work that never yields would otherwise follow itself without a pause.
+            # If the work has never yielded, the next request's would otherwise start without a pause for other tasks.
             self._time_slice()
             work.queue.end(work.turn)
 

@@ -1,4 +1,4 @@
-"""Who may store how much, and what the last part of the disk is for.
+"""Limit what visitors store, and keep the last part of the disk, the *reserve*, for classes in progress.
 
 Without a class, a visitor can only store rooms. What else a class stores has its limits in ``webapp.classroom``.
 """
@@ -17,9 +17,9 @@ from webapp.server.limits.usage import visitor
 from webapp.store.database import Database
 from webapp.store.log_store import DiskFull
 
-# Only a part of the reserve is for lectures, votes, and hand-ins. The rest is needed to delete data.
+# This fraction of the reserve always stays free, because deleting data needs space, too.
 FOR_DELETING = 0.1
-# A class's rooms can store much, so they only get this part.
+# A class's rooms can be large, so they may only use this fraction of the reserve. The rest is for votes and hand-ins.
 FOR_ROOMS = 0.5
 
 # SQLite reuses the pages of deleted rows.
@@ -56,7 +56,7 @@ class StorageLimits:
         return missing_bytes > 0 and missing_bytes > self._database.fetch_value(_REUSABLE_BYTES)
 
     def spare_reserve(self, size: int) -> None:
-        """Refuse bytes that can wait, such as a chapter, if they would need the reserve.
+        """Refuse data that isn't urgent, such as a chapter, if it would need the reserve.
 
         Raises:
             Refused: disk_low or disk_full.
@@ -79,7 +79,7 @@ class StorageLimits:
             self.spare_reserve(size)
         elif self.needs_reserve(size - int(FOR_ROOMS * self._reserve_bytes)):
             raise DiskFull("the rest of the disk is for votes and hand-ins")
-        # A student's homework is in rooms outside of their class.
+        # A student's homework is in rooms outside of their class, but counts for it anyway.
         self._count(sender.address, realm or sender.realm, size)
 
     def _check_insert(self, _connection: Any, _cursor: Any, _sql: str, _values: Any, context: Any, _many: bool) -> None:

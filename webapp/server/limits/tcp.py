@@ -19,8 +19,8 @@ HEAD_BYTES_MAX = 80_000
 # The limit for the memory of a body or a message once it's parsed.
 PARSED_BYTES_MAX = 25_000_000
 
-# Each chunk of a body takes a few reads, and becomes an object. So after this many reads, other tasks run, and the
-# chunks mustn't have been tiny.
+# A body in tiny chunks is expensive, because each chunk takes a few reads, and becomes an object. So other tasks run
+# after this many reads. If those reads had fewer than this many bytes in total, the connection is closed.
 READS_PER_TURN = 200
 BYTES_PER_TURN_MIN = 2_000
 
@@ -39,7 +39,7 @@ class TcpConnection:
     The methods that reserve memory raise Refused: memory_full, or too_much_memory if it can never fit.
 
     Attributes:
-        head_bytes: The memory for its largest headers. Both libraries keep them until the next request is complete.
+        head_bytes: The memory for its largest headers. eventlet and gevent keep them until the next request is whole.
         stream_bytes: What the current response holds, apart from the part that's being sent.
         on_close: See ``Sender``.
         was_heard: Set whenever a part of a request or a message has arrived.
@@ -83,7 +83,7 @@ class TcpConnection:
         return b""
 
     def yield_control(self, *, ends_message: bool = False) -> None:
-        """Let other tasks run, which neither library does as long as data keeps coming."""
+        """Let other tasks run. Neither eventlet nor gevent does that as long as data keeps coming."""
         self.was_heard = True
         if not ends_message or not self.principal:
             self.wait_for_turn("upload", "upload")
@@ -92,7 +92,7 @@ class TcpConnection:
             time.sleep(0)
 
     def wait_to_begin(self, group: str) -> None:
-        """Wait until the server has time for something new. If there's room, newer connections can't push it out."""
+        """Wait for a turn to start a request. If its network has the memory, it can't be evicted while it waits."""
         self.was_heard = True
         if self._reservation.fits(self._reservation.size):
             self._reservation.keep()
@@ -139,7 +139,7 @@ class TcpConnection:
 
     def reserve_for_upload(self, size: int) -> None:
         """Reserve memory for the part of a body or a WebSocket's message that has arrived."""
-        # In the end, its pieces are copied.
+        # Twice the size, because its pieces are joined into a copy at the end.
         size = self._previous_message_bytes + 2 * size
         # Closing the connection for a few bytes wouldn't be worth it.
         self._upload.resize(size, self.close if size > TINY_BYTES else None)
@@ -158,7 +158,7 @@ class TcpConnection:
         self._reserve_parsed(content, self._text_bytes)
 
     def _reserve_parsed(self, content: bytes | bytearray, text_bytes: int) -> None:
-        # An object costs twice as much as other values.
+        # "{" is listed twice, because an object costs twice as much as other values.
         values = sum(map(content.count, b",:[{{"))
         size = text_bytes + _BYTES_PER_VALUE * values
         if size > PARSED_BYTES_MAX:

@@ -1,7 +1,7 @@
-"""Say who has used how much time lately, and so who goes first.
+"""Track how much time each class or network has used lately, to decide whose work goes first.
 
-Work is charged to an *account*: its class, or else its network. Classes go first. Otherwise, it's the account that has
-used least, and within it, the group of requests that has.
+Work is charged to an *account*: its class, or else its network. Classes go first. Among accounts, the one that has
+used least goes first, and so does the group of requests that has used least within an account.
 """
 
 import time
@@ -11,11 +11,11 @@ from contextvars import ContextVar
 
 from msgspec import Struct
 
-# Classes only wait for the others if those have had less than this part of the classes' time. Without that, one student
-# could keep out everyone who has yet to join.
+# Visitors outside of classes go first while they've had less than this fraction of the classes' time. Otherwise, one
+# busy student could keep out everyone who hasn't joined yet.
 OTHERS_MIN = 0.1
 
-# Forget whoever has used less than this.
+# Forget accounts and groups that have used less than this.
 _NEGLIGIBLE_S = 0.000_01
 
 
@@ -64,7 +64,7 @@ class Usage:
         self._half_life_s = half_life_s
         self._clock = clock
         self._faded_s = clock()
-        # By whether they're of classes, by account, and by account and group.
+        # The keys are True (all classes), False (all others), each account, and each pair of an account and a group.
         self._seconds: dict[Hashable, float] = {}
 
     def charge(self, sender: Sender, seconds: float) -> None:
@@ -101,7 +101,10 @@ class Usage:
 
 
 class Turns:
-    """How work that has no request, such as a room's, shares the processor. By default, there's only one visitor."""
+    """How work without a request, such as a room's tick, shares the processor. The *payer* is charged for it.
+
+    This base class never makes anyone wait, which suits a single visitor. The server uses ``Processor``.
+    """
 
     def rank(self, _payer: Sender, /) -> tuple[bool, float]:
         """See ``Usage.rank``."""

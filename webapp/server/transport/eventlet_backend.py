@@ -135,7 +135,8 @@ class _Listener:
         self._accepted = 0
 
     def accept(self) -> Any:
-        # Let the stream continue, but not each time: the last of a burst would wait until the others are answered.
+        # Yield, so that frames keep going out. Not after each connection, though, or the last one of a burst would wait
+        # until all the others are answered.
         self._accepted += 1
         if self._accepted % ACCEPTS_PER_POLL == 0:
             eventlet.sleep(0)

@@ -30,7 +30,8 @@ PING_EVERY_S = 10
 PONG_WITHIN_S = 10
 # If a tick is later than this, the server may have packets that it hasn't read yet. So that second isn't silence.
 LATE_S = 0.2
-# While a client waits, its packets pile up. The rate limits are patient with that many seconds of them.
+# While the server is slow, a client's packets pile up, and then arrive together. The rate limits allow for a backlog of
+# up to this many seconds.
 BACKLOG_S_MAX = 60
 
 # Close a session once this many bytes wait for its client.
@@ -270,7 +271,7 @@ class Session(engineio.socket.Socket):
     def _count_unread(self) -> None:
         if self.closed or self._is_aborted:
             return
-        # A class that returns together leaves much garbage. That's no reason to drop one of its students.
+        # Never refuse a student's bytes. When a whole class reconnects, its garbage could make ``resize`` fail.
         count = self._unread.record if self.principal else self._unread.resize
         try:
             count(self._queued_bytes + self._sending_bytes + self._direct_bytes, self.abort)
@@ -318,7 +319,7 @@ class Session(engineio.socket.Socket):
         super().close(wait=False, abort=abort, reason=reason)
         self._limits.forget(self.sid)
         self._limits.forget(self._key_for_others)
-        # As long as there's a WebSocket, its tasks hold the memory. Their end leads here again.
+        # As long as there's a WebSocket, its tasks hold the memory. When they end, this method is called again.
         if self._websocket is None:
             self._reservation.release()
             self._unread.release()
