@@ -70,16 +70,28 @@ def _is_about_a_limit(code: str) -> bool:
     return is_limit(code) or code.startswith("disk_") or ("{max}" in sentence and "{min}" not in sentence)
 
 
-def test_the_table_of_limits_is_complete() -> None:
-    table = LIMITS_PAGE.partition("| resource | limit | above it |\n")[2].partition("\n\n")[0]
-    codes = {code for line in table.splitlines() for code in re.findall(r"`(\w+)`", line.split("|")[3])}
+def _limits() -> list[tuple[str, str]]:
+    """Return each limit in the page's tables, and what happens above it."""
+    return re.findall(r"^\| (?!What \|)[^|]+\|([^|]+)\|([^|]+)\|$", LIMITS_PAGE, re.M)
+
+
+def test_the_tables_of_limits_are_complete() -> None:
+    codes = {code for _, above in _limits() for code in re.findall(r"`(\w+)`", above)}
     assert {code for code in ALL_REFUSALS if _is_about_a_limit(code)} <= codes <= set(ALL_REFUSALS)
     rates = {setting.variable for setting in SETTINGS.values() if setting.parse is SETTINGS["commands"].parse}
-    assert rates <= set(re.findall(r"`(QUORUMSCOPE_\w+)`", table))
-    constants = re.findall(r"\| ([\d,]+) \(`([\w.]+)\.(\w+)`\)", table)
-    assert len(constants) == table.count("(`") - table.count(".py`)")
-    for value, module, name in constants:
-        assert value == f"{getattr(import_module(module), name):,.0f}", name
+    assert rates <= {limit.strip(" `") for limit, _ in _limits()}
+
+
+def test_each_number_in_the_tables_of_limits_is_its_constant() -> None:
+    numbers = [limit.strip() for limit, _ in _limits() if re.search(r"\d", limit)]
+    assert len(numbers) > 40
+    for limit in numbers:
+        match = re.fullmatch(r"([\d,.]+) (?:(s|kB|MB) )?<!-- ([\w.]+)\.(\w+) -->", limit)
+        assert match, f"{limit} names no constant"
+        number, unit, module, name = match.groups()
+        documented = float(number.replace(",", "")) * {"kB": 1_000, "MB": 1_000_000}.get(unit, 1)
+        actual = getattr(import_module(module), name) * (1_000_000 if "MEGABYTES" in name else 1)
+        assert documented == actual, name
 
 
 def _command(words: list[str]) -> click.Command:
