@@ -71,4 +71,6 @@ nav:
   - Contribute:
       - contribute/architecture.md
       - contribute/guide.md
+      - contribute/extending.md
+      - contribute/testing.md
       - contribute/decisions.md

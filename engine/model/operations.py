@@ -1,7 +1,7 @@
 """The table of operations: what each one means for quorums, histories, checks, permissions, and labels.
 
 Code asks this table, and never compares the name of an operation. Looking up an unknown one raises KeyError.
-docs/contribute/guide.md says how to add one.
+docs/contribute/extending.md says how to add one.
 """
 
 from functools import partial
