@@ -178,7 +178,7 @@ class Site(Parts):
             self.socketio.sleep(due_s - time.monotonic())
 
     def _wait_in_interruption(self) -> None:
-        """Let others have their turns. If a tick is interrupted, a new task takes over, so that other rooms go on."""
+        """Yield to other tasks. If a tick is interrupted, a new task takes over, so that other rooms keep running."""
         if self._ticking_task == threading.get_ident():
             self._ticking_task = None
             self.socketio.start_background_task(self._tick_forever)
