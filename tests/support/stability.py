@@ -31,6 +31,10 @@ CONNECTED_SITE = json.loads((CONNECTED_TERM / "site.json").read_bytes())
 MOODLE_TERM = SAMPLES / "version_3.1.0" / "term"
 MOODLE_SITE = json.loads((MOODLE_TERM / "site.json").read_bytes())
 
+# The same for a site and its learners' browsers. Its story is in tests/stability/test_learners_term.py.
+LEARNERS_TERM = VERSION_4 / "term"
+LEARNERS_SITE = json.loads((LEARNERS_TERM / "site.json").read_bytes())
+
 UPGRADES = [
     "database",
     "backup",
