@@ -41,12 +41,19 @@ class Summary:
         self._due: list[Change] = []
         # The IDs of messages and operations that viewers have seen unfinished. They have to learn how those end.
         self._followed: set[str] = set()
+        # The IDs of the operations in keyframes. Even those that have ended may still get late replies.
+        self._in_keyframes: set[str] = set()
         self.notice_keyframe(state, now_us)
 
     def notice_keyframe(self, state: list[Change], now_us: Us) -> None:
         """Note that a viewer has got the full state."""
         self._sent_us = now_us
-        self._followed.update(change.id for change in state if _is_unfinished(change))
+        self._followed.update(_subject_of(change) for change in state if _is_unfinished(change))
+        self._in_keyframes.update(_subject_of(change) for change in state if change.kind in _OF_OPERATIONS)
+        # From now on, their answers don't wait. So the versions that they add to can't wait either.
+        for entity, change in list(self._held.items()):
+            if change.kind in _OF_OPERATIONS and _subject_of(change) in self._followed:
+                self._due.append(self._held.pop(entity))
 
     def add(self, changes: list[Change], *, has_command: bool) -> None:
         """Add the next changes. Those of a command don't wait for a read."""
@@ -94,7 +101,8 @@ class Summary:
         self._picture_us = now_us
         self._due += (change for change in self._held.values() if change.kind != "message")
         self._held = {entity: change for entity, change in self._held.items() if change.kind == "message"}
-        self._followed.update(change.id for change in (*self._due, *self._beat) if change.kind in _OF_OPERATIONS)
+        shown = (*self._due, *self._beat)
+        self._followed.update(_subject_of(change) for change in shown if change.kind in ("operation", "coordination"))
         for change in self._beat:
             if change.kind in _OF_CLUSTER:
                 self._due.append(change)
@@ -118,20 +126,38 @@ class Summary:
             self._held[entity] = change
         elif change.kind != "message" and change.kind not in _OF_OPERATIONS:
             self._due_versions[entity] = change
-        elif change.id in self._followed:
+        elif _subject_of(change) in self._followed:
             self._held.pop(entity, None)
             self._due.append(change)
         elif isinstance(state, AnswerState):
             self._hold_answer(change, state)
-        elif _is_unfinished(change):
+        elif _is_unfinished(change) or self._is_view_of_held_operation(change):
             self._held[entity] = change
         else:
-            self._held.pop(entity, None)
+            self._drop_held(change)
+
+    def _is_view_of_held_operation(self, change: Change) -> bool:
+        return change.kind == "coordination" and ("operation", _subject_of(change)) in self._held
+
+    def _drop_held(self, ended: Change) -> None:
+        """Forget what has ended unseen. An operation takes its coordinators' views with it."""
+        self._held.pop((ended.kind, ended.id), None)
+        if ended.kind == "operation":
+            for kind, name in list(self._held):
+                if kind == "coordination" and name.startswith(f"{ended.id}@"):
+                    del self._held[kind, name]
 
     def _hold_answer(self, change: Change, answer: AnswerState) -> None:
         earlier: Any = self._held.get((answer.of, change.id))
         if earlier:
             self._held[answer.of, change.id] = structs.replace(earlier, fields=answer.added_to(earlier.fields))
+        elif _subject_of(change) in self._in_keyframes:
+            self._due.append(change)
+
+
+def _subject_of(change: Change) -> str:
+    """Return the ID of a message or an operation. A coordinator's view, such as ``op7@n2``, counts as its operation."""
+    return change.id.partition("@")[0]
 
 
 def _is_unfinished(change: Change) -> bool:
