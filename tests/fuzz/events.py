@@ -24,10 +24,10 @@ from flask_socketio import SocketIOTestClient
 from engine import SCENARIOS
 from engine.model.commands import Traffic
 from engine.model.outcomes import Refused
+from tests.fuzz.frames import ViewerState
 from tests.fuzz.packets import FAULTS, WITHOUT_LIMITS, Wrong
 from tests.fuzz.requests import OWN_CHAPTER, STUDENT_COMMANDS, RequestMaker
 from tests.support.classroom import chapter_of
-from tests.support.clients import Entity, apply_change, lasting
 from tests.support.school import run_job
 from tests.support.server import UNLIMITED, create_database
 from tests.support.socket_client import socket_client
@@ -42,7 +42,7 @@ from webapp.i18n.text_validation import clean, each_text
 from webapp.rooms.registry import Rooms
 from webapp.rooms.sockets import RoomSockets, Viewer
 from webapp.runs.commands import COMMAND_DECODER, Compare, Pause, RoomCommand, RunClock
-from webapp.runs.replay import replay, unpack
+from webapp.runs.replay import replay, stream, unpack
 from webapp.server.site import Site
 from webapp.settings import from_environment
 from webapp.store.log_store import Entry, RoomRow
@@ -54,11 +54,14 @@ START_MS = 1_800_000_000_000
 PAUSES_S = (0, 0, 0, 0.03, 0.03, 0.3, 1.5)
 RECONNECT_CHANCE = 0.015
 NEWCOMER_CHANCE = 0.015
+# Among all other commands, a class's fast-forward would be too rare. This is for each event of the teacher.
+FAST_FORWARD_CHANCE = 0.04
+# How often someone's frames are checked after their event, while they're summaries.
+SUMMARY_CHECK_CHANCE = 0.1
 
 ROLES = {"Tess": "teacher", "Anna": "student", "Bob": "student", "Wall": "viewer", "Sam": "", "Sue": ""}
 WEIGHTS = (7, 3, 2, 1, 5, 2)
 
-SET_BY_COMMANDS = {"cluster", "client", "link", "partition", "traffic"}
 ONLY_ASKS = {"resync", "seen", "branches", "peek", "digest"}
 JOINS = {"open", "join", "resync", "fork", "rewind", "start_over", "copy", "unpack", "lesson"}
 ANYONE_IN_CLASS = {"join", "enter", *ONLY_ASKS}
@@ -75,19 +78,14 @@ STORED = {
 
 @dataclass
 class Attendee:
-    """A connection. ``role`` is the one that it has entered the class with, and ``world`` what its frames say.
-
-    ``summed_up_us`` is the time of the latest summary of a fast-forward since its keyframe.
-    """
+    """A connection. ``role`` is the one that it has entered the class with."""
 
     name: str
     client: SocketIOTestClient
     viewer: Viewer
     member: str = ""
     role: str = ""
-    frame: dict[str, Any] = field(default_factory=dict)
-    world: dict[Entity, dict[str, Any]] = field(default_factory=dict)
-    summed_up_us: int = -1
+    seen: ViewerState = field(default_factory=ViewerState)
 
 
 @dataclass
@@ -174,6 +172,8 @@ class EventFuzz:
             else:
                 self._send(attendee, *self._choose(attendee))
             self._pass_time(self._rng.choice(PAUSES_S))
+            if attendee.seen.frame.get("is_summary") and self._rng.random() < SUMMARY_CHECK_CHANCE:
+                self._check_frames(attendee)
         for attendee in self._attendees:
             self._check_frames(attendee)
             if attendee.viewer.room:
@@ -208,6 +208,8 @@ class EventFuzz:
                 return "join", {"room": own or state.lectures.stage}
             if room is None:
                 return "open", {"scenario": self._rng.choice(list(SCENARIOS)), "seed": self._rng.randrange(100)}
+        if attendee.role == "teacher" and self._rng.random() < FAST_FORWARD_CHANCE:
+            return "command", {"command": self._rng.choice(({"type": "run"}, {"type": "traffic", "pace": "fast"}))}
         maker = self._maker
         if room is not None:
             run = self._rooms.current_run(room)
@@ -218,7 +220,7 @@ class EventFuzz:
             "room": [*rooms[-6:], self._rng.choice(rooms), *(other.viewer.room or "" for other in self._attendees)],
             # Only its own, and old ones of its role, or all would soon be teachers.
             "token": [token for token, role in self._roles_by_token.items() if role == ROLES[attendee.name]],
-            "epoch": [attendee.frame.get("epoch", "")],
+            "epoch": [attendee.seen.frame.get("epoch", "")],
         }
         return maker.event(attendee.role, state)
 
@@ -289,22 +291,15 @@ class EventFuzz:
                 elif event == "access_ended":
                     attendee.role = ""
                 elif event == "request_seen":
-                    attendee.client.emit("seen", {name: attendee.frame[name] for name in ("epoch", "number")})
+                    attendee.client.emit("seen", {name: attendee.seen.frame[name] for name in ("epoch", "number")})
 
     def _take_frame(self, attendee: Attendee, frame: dict[str, Any]) -> None:
-        last = attendee.frame
-        if frame["is_keyframe"]:
-            attendee.world = {}
-            attendee.summed_up_us = -1
-        else:
+        last = attendee.seen.frame
+        if not frame["is_keyframe"]:
             expected = last["room"], last["epoch"], last["number"] + 1
             _expect((frame["room"], frame["epoch"], frame["number"]) == expected, "frames have no gap")
             _expect(frame["now_us"] >= last["now_us"], "a room's time never goes back")
-        attendee.frame = frame
-        if frame["is_summary"]:
-            attendee.summed_up_us = frame["now_us"]
-        for change in frame["changes"]:
-            apply_change(attendee.world, change)
+        attendee.seen.take(frame)
 
     # Checks
 
@@ -346,11 +341,11 @@ class EventFuzz:
         if event == "peek":
             _expect(answer["frame"]["room"] == argument["room"], "peek shows the room that it names")
         if event in JOINS:
-            _expect(room == answer["room"] == attendee.frame["room"], f"{event} joins a room, and sends its frame")
+            _expect(room == answer["room"] == attendee.seen.frame["room"], f"{event} joins a room, and sends its frame")
             _expect(room == argument.get("room", room) or event == "copy", "join joins the room that it names")
             _expect(answer["seed"] == argument.get("seed", answer["seed"]) or argument["seed"] is None, "seeds count")
             _expect(answer["scenario"] == argument.get("scenario", answer["scenario"]), "open opens its scenario")
-            is_running = attendee.frame["pace"]["running"]
+            is_running = attendee.seen.frame["pace"]["running"]
             wanted = False if event in ("copy", "unpack") else argument.get("running")
             _expect(wanted in (None, is_running), f"the clock runs after {event} only if it should")
         if room is None or before is None or event in ("class", "enter", "seen"):
@@ -434,21 +429,30 @@ class EventFuzz:
         _expect(replay(*self._rooms.log(room)).digest() == digest, "a room's log gives the same run again")
 
     def _check_frames(self, attendee: Attendee) -> None:
-        if attendee.viewer.room is None or attendee.viewer.behind_after is not None:
+        room = attendee.viewer.room
+        if room is None or attendee.viewer.behind_after is not None:
             return
-        keyframe = msgspec.json.decode(msgspec.json.encode(self._rooms.peek(attendee.viewer.room)))
-        self._receive()
-        present: dict[Entity, dict[str, Any]] = {}
-        for change in keyframe["changes"]:
-            if not _was_left_out(change, attendee):
-                apply_change(present, change)
-        is_fast = present.get(("traffic", "traffic"), {}).get("pace") == "fast" and keyframe["pace"]["running"]
-        if is_fast and attendee.frame["is_summary"]:
-            # A class sees requests and copies once per second. They must add up again when the fast-forward ends.
-            present = {entity: fields for entity, fields in present.items() if entity[0] in SET_BY_COMMANDS}
-        # A page also keeps what the server has forgotten, such as old operations.
-        differing = [entity for entity, fields in lasting(present).items() if attendee.world.get(entity) != fields]
-        _expect(not differing, f"frames add up to the room's state: {differing[:3]}")
+        with self._between_fast_forwards(room):
+            # This finishes the current moment, as a replay does.
+            self._rooms.digest(room)
+            keyframe = self._rooms.peek(room)
+            self._receive()
+            difference = next(attendee.seen.differences(keyframe.changes, stream(*self._rooms.log(room))), None)
+        if difference:
+            raise Wrong(f"The frames don't add up to the room's state.\n{attendee.name}: {difference}")
+
+    @contextmanager
+    def _between_fast_forwards(self, room: str) -> Iterator[None]:
+        """Pause a class's fast-forward, because its viewers only catch up then."""
+        run = self._rooms.current_run(room)
+        is_summarized = self._rooms.row(room).realm is not None and run.is_fast_forwarding and run.pace.running
+        if is_summarized:
+            self.sent.append("The fast-forward pauses for a check")
+            self._rooms.submit(room, "room", Pause())
+        yield
+        if is_summarized:
+            self._rooms.submit(room, "room", RunClock())
+            self._receive()
 
     def _check_class_log(self) -> None:
         replayed = ClassState()
@@ -465,14 +469,6 @@ def _stands_for(logged: RoomCommand, requested: object) -> bool:
     if isinstance(command, Traffic) and isinstance(logged, Traffic):
         command = msgspec.structs.replace(command, reason=None, shared_beat_us=logged.shared_beat_us)
     return bool(logged == command)
-
-
-def _was_left_out(change: dict[str, Any], attendee: Attendee) -> bool:
-    """Return True if a change is about an operation that began and ended within a summary, which omits most of them."""
-    is_of_operation = change["kind"] in ("operation", "coordination", "read_report", "stale_read")
-    is_unseen = (change["kind"], change["id"]) not in attendee.world
-    has_ended = is_of_operation and change["fields"].get("outcome") != "pending"
-    return has_ended and is_unseen and change["at_us"] <= attendee.summed_up_us
 
 
 def _leaves(value: object, path: str = "state") -> Iterator[tuple[str, object]]:

@@ -1,17 +1,10 @@
 """Random presses cause no script error, no server error, no raw code on the screen, and no page that's stuck."""
 
-import tempfile
-from contextlib import closing
-from pathlib import Path
-
-from playwright.sync_api import sync_playwright
-
-from tests.fuzz.runner import CannotRun
+from tests.fuzz.browser import server_and_browser
 from tests.support.browser.monkey import Monkey
-from tests.support.browser.pages import DESKTOP, PHONE, mistakes
+from tests.support.browser.pages import DESKTOP, PHONE
 from tests.support.classroom import new_class
-from tests.support.server import UNLIMITED, Server
-from tools import chromium, programs
+from tests.support.server import Server
 from webapp.classroom.model.chapters import BUILT_IN
 
 LESSONS = [
@@ -50,21 +43,12 @@ SCENES = (sandbox, lesson, live_class, lesson)
 
 def monkey(seed: int) -> list[str]:
     turn, place = divmod(seed, len(SCENES))
-    mistakes.clear()
-    with sync_playwright() as playwright, tempfile.TemporaryDirectory() as folder:
+    with server_and_browser() as (server, browser):
+        presser = Monkey(browser, [], server, seed)
+        SCENES[place](presser, server, turn + place // 2)
         try:
-            browser, _ = chromium.launch(playwright.chromium)
-        except chromium.NoChromium:
-            raise CannotRun(programs.NO_BROWSER) from None
-        except chromium.BadSetting as error:
-            raise CannotRun(str(error).splitlines()[0]) from None
-        # The monkey kills its server, and presses faster than people. Its pages must end before the server does.
-        with Server(Path(folder), **UNLIMITED) as server, closing(browser):
-            presser = Monkey(browser, [], server, seed)
-            SCENES[place](presser, server, turn + place // 2)
-            try:
-                presser.run(PRESSES_PER_CASE)
-            except AssertionError as report:
-                # Its heading is the same for all faults.
-                return [str(report).partition("\n")[2]]
+            presser.run(PRESSES_PER_CASE)
+        except AssertionError as report:
+            # Its heading is the same for all faults.
+            return [str(report).partition("\n")[2]]
     return []

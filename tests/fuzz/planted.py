@@ -3,20 +3,14 @@
 import os
 import subprocess
 import sys
-import time
 
 from tests.fuzz.runner import CannotRun, Fuzzer, main
 
 
-def passes(_seed: int) -> list[str]:
-    time.sleep(0.01)
-    return []
-
-
 def fails(seed: int) -> list[str]:
-    if seed % 10 == 7:
+    if seed == 2:
         raise KeyError(seed)
-    return [f"{seed} ends in 3"] if seed % 10 == 3 else []
+    return ["A planted problem"] if seed == 3 else []
 
 
 def hangs(seed: int) -> list[str]:
@@ -27,8 +21,10 @@ def hangs(seed: int) -> list[str]:
     return []
 
 
-def crashes(_seed: int) -> list[str]:
-    os._exit(1)
+def crashes(seed: int) -> list[str]:
+    if seed == 1:
+        os._exit(1)
+    return []
 
 
 def lacks(_seed: int) -> list[str]:
@@ -36,10 +32,9 @@ def lacks(_seed: int) -> list[str]:
 
 
 FUZZERS = [
-    Fuzzer("passes", "tests.fuzz.planted:passes", share=1, usual_s=0.01),
     Fuzzer("fails", "tests.fuzz.planted:fails", share=1, usual_s=0.01),
     Fuzzer("hangs", "tests.fuzz.planted:hangs", share=1, usual_s=0.01, limit_s=1),
-    Fuzzer("crashes", "tests.fuzz.planted:crashes", share=1, usual_s=0.01, depends_on_timing=True),
+    Fuzzer("crashes", "tests.fuzz.planted:crashes", share=1, usual_s=0.01),
     Fuzzer("lacks", "tests.fuzz.planted:lacks", share=1, usual_s=0.01),
 ]
 

@@ -34,8 +34,6 @@ LINE_LENGTH_MAX = 600
 SEEDS_LISTED_MAX = 5
 # Each worker may start a server and a browser, so a laptop with many cores would run out of memory.
 MEMORY_PER_WORKER = 1_000_000_000
-# With --fixed, the numbers of cases are meant for this many cores, whatever the machine has.
-USUAL_CORES = 2
 
 
 class CannotRun(Exception):
@@ -304,28 +302,13 @@ def _parse(fuzzers: Sequence[Fuzzer], module: str, arguments: Sequence[str] | No
     parser.add_argument("names", nargs="*", metavar="FUZZER", help=f"by default, all: {', '.join(names)}")
     parser.add_argument("--seconds", type=_positive, default=600, help="how long to search (default: 600)")
     parser.add_argument("--seed", type=int, default=secrets.randbelow(10**9), help="the first seed (default: random)")
-    amount = parser.add_mutually_exclusive_group()
-    amount.add_argument("--cases", type=_positive, help="try this many cases of each fuzzer, however long they take")
-    amount.add_argument(
-        "--fixed",
-        action="store_true",
-        help="try as many cases as usually fit into the time on two cores, and none that depend on timing",
-    )
+    parser.add_argument("--cases", type=_positive, help="try this many cases of each fuzzer, however long they take")
     options = parser.parse_args(arguments)
     if unknown := [name for name in options.names if name not in names]:
         parser.error(f"there's no fuzzer {unknown[0]}. Choose from: {', '.join(names)}")
     if options.seed < 0:
         parser.error("the seed can't be negative")
     return options
-
-
-def _plan(fuzzers: Sequence[Fuzzer], options: argparse.Namespace) -> list[FuzzerProgress]:
-    chosen = [fuzzer for fuzzer in fuzzers if fuzzer.name in options.names]
-    chosen = chosen or [fuzzer for fuzzer in fuzzers if not (options.fixed and fuzzer.depends_on_timing)]
-    if not options.fixed:
-        return [FuzzerProgress(fuzzer, options.cases or inf) for fuzzer in chosen]
-    share_s = options.seconds * USUAL_CORES / sum(fuzzer.share for fuzzer in chosen)
-    return [FuzzerProgress(fuzzer, max(1, fuzzer.share * share_s // fuzzer.usual_s)) for fuzzer in chosen]
 
 
 def _workers() -> int:
@@ -336,8 +319,9 @@ def _workers() -> int:
 def main(fuzzers: Sequence[Fuzzer], module: str, arguments: Sequence[str] | None = None) -> int:
     """Search as the command line says. Return 1 if a case has failed, a fuzzer couldn't run, or nothing was tried."""
     options = _parse(fuzzers, module, arguments)
-    seconds = inf if options.cases or options.fixed else options.seconds
-    search = FuzzSearch(_plan(fuzzers, options), options.seed, module)
+    seconds = inf if options.cases else options.seconds
+    chosen = [fuzzer for fuzzer in fuzzers if fuzzer.name in options.names] or fuzzers
+    search = FuzzSearch([FuzzerProgress(fuzzer, options.cases or inf) for fuzzer in chosen], options.seed, module)
     print(f"Searching from seed {options.seed}{'' if seconds == inf else f', for {seconds} s'} ...", flush=True)
     # A worker that's killed can't delete its own files.
     with tempfile.TemporaryDirectory(prefix="fuzz-", ignore_cleanup_errors=True) as folder:

@@ -247,10 +247,10 @@ def _commands(tried: Input, way: str) -> Iterator[tuple[int, Any]]:
 
 
 @contextmanager
-def target(**settings: str) -> Iterator[Target]:
+def target() -> Iterator[Target]:
     with tempfile.TemporaryDirectory() as folder:
         site = FullSite(Path(folder))
-        server = Server(Path(folder) / "data", PYTHONPATH=str(ROOT), **site.settings, **settings)
+        server = Server(Path(folder) / "data", PYTHONPATH=str(ROOT), **site.settings)
         server.command = [sys.executable, "-m", timed_server.__name__]
         server.start()
         try:

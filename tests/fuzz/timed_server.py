@@ -12,16 +12,11 @@ import time
 from collections import Counter
 from importlib import import_module
 from types import FrameType
-from typing import Any, NoReturn
+from typing import Any
 
 import greenlet
 
 ROUTE = "/longest-stretch"
-# The variable names a command that the server should be slow at, to test the fuzzer.
-PLANTED = "TEST_SLOW_COMMAND"
-PLANTED_S = 0.3
-# If this variable is set, the server hangs at the first measurement.
-PLANTED_HANG = "TEST_HANG"
 
 SAMPLE_EVERY_S = 0.01
 CALLERS_SHOWN = 4
@@ -92,26 +87,6 @@ def _print_waiting_tasks(_signal: int, _frame: FrameType | None) -> None:
     print(*lines, END_OF_TASKS, sep="\n", file=sys.stderr)
 
 
-def _plant(command_type: str) -> None:
-    from webapp.rooms.registry import Rooms
-
-    submit = Rooms.submit
-
-    def slow_submit(rooms: Rooms, room: str, actor: str, command: Any) -> Any:
-        accepted = submit(rooms, room, actor, command)
-        until_s = time.thread_time() + PLANTED_S
-        while command.__struct_config__.tag == command_type and time.thread_time() < until_s:
-            pass
-        return accepted
-
-    Rooms.submit = slow_submit  # type: ignore[method-assign]
-
-
-def _hang() -> NoReturn:
-    while True:
-        pass
-
-
 def main() -> None:
     # The backend patches the standard library, so it comes before all other imports of the server.
     backend = import_module("webapp.server.transport.eventlet_backend").serve
@@ -121,15 +96,13 @@ def main() -> None:
 
     def create_timed_app(*arguments: Any) -> Any:
         app, site = create_app(*arguments)
-        app.add_url_rule(ROUTE, view_func=_hang if PLANTED_HANG in os.environ else Stopwatch().take)
+        app.add_url_rule(ROUTE, view_func=Stopwatch().take)
         return app, site
 
     if hasattr(faulthandler, "register"):
         signal.signal(signal.SIGUSR1, _print_waiting_tasks)
         # Unlike a handler in Python, this also works during a long call into C.
         faulthandler.register(signal.SIGUSR1, all_threads=False, chain=True)
-    if PLANTED in os.environ:
-        _plant(os.environ[PLANTED])
     run(from_environment(os.environ), backend, create_timed_app, print)
 
 

@@ -1,4 +1,7 @@
-"""Each exercise of the lab rejects its starting code and small changes of its solution, and accepts that solution."""
+"""Each exercise of the lab rejects its starting code and small changes of its solution, and accepts that solution.
+
+These searches are short. The long ones are in the fuzzer ``lab``.
+"""
 
 import re
 from pathlib import Path
@@ -6,13 +9,25 @@ from pathlib import Path
 import pytest
 
 from engine.lab.explain.hints import hints_for
-from engine.lab.findings import investigate
-from engine.lab.search.run import ScheduledRun
+from engine.lab.findings import Findings, _with_explanation, investigate
+from engine.lab.runtime.exercise import Rubric, invokes_of
+from engine.lab.runtime.program import Program
+from engine.lab.search.run import Action, ScheduledRun
 from tests.support import ROOT
-from tests.support.lab_protocols import LAZY_CACHE, MUTATIONS, RETRIES_ELSEWHERE, SKIPS_ACCEPT, SUBTLE_BUGS, solution
+from tests.support.lab_protocols import LAZY_CACHE, MUTATIONS, RETRIES_ELSEWHERE, SKIPS_ACCEPT, solution
 from tests.support.recorded import assert_recorded, checksum
-from webapp.lab.exercises import exercises, read_exercise
+from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on, text_of
+
+SCHEDULES = Path(__file__).parent / "schedules"
+
+
+def with_first_check(name: str, folder: Path) -> str:
+    """Return the path of an exercise whose first check stands for the others."""
+    file = folder / "short.py"
+    # Hints may name the other checks.
+    file.write_text(f"{exercises()[name].file}\nCHECKS = CHECKS[:1]\nHINTS = []\n", encoding="utf-8")
+    return str(file)
 
 
 @pytest.fixture
@@ -35,10 +50,9 @@ def test_the_starting_code_fails_with_a_hint(name: str) -> None:
 
 @pytest.mark.parametrize("name", exercises())
 def test_a_solution_gets_its_evidence_and_its_costs(name: str, tmp_path: Path) -> None:
-    """The first check stands for the others."""
-    file = tmp_path / "short.py"
-    file.write_text(f"{exercises()[name].file}\nCHECKS = CHECKS[:1]\n", encoding="utf-8")
-    assert_recorded(__file__, f"{name} solved", str(report_on(solution(name), str(file))))
+    report = report_on(solution(name), with_first_check(name, tmp_path))
+    assert report, str(report)
+    assert_recorded(__file__, f"{name} solved", str(report))
 
 
 @pytest.mark.parametrize(("name", "old", "new"), MUTATIONS[2::6])
@@ -47,38 +61,6 @@ def test_a_wrong_line_gets_a_short_run_and_its_cause(name: str, old: str, new: s
     assert_recorded(__file__, f"{name} with {checksum(new)}", "\n".join(report.conclusion(hints=3)))
 
 
-# The later exercises take the longest.
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "name",
-    [
-        pytest.param(name, marks=pytest.mark.release("course") if place > 4 else ())
-        for place, name in enumerate(exercises())
-    ],
-)
-def test_the_solution_passes(name: str) -> None:
-    report = report_on(solution(name), name)
-    assert report, str(report)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("name", "old", "new"), MUTATIONS)
-def test_a_wrong_line_is_caught(name: str, old: str, new: str) -> None:
-    report = report_on(solution(name, old, new), name)
-    assert report.problem and ".mistake." not in report.problem.code, str(report)
-    assert "\nHint: " in str(report)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("bug", SUBTLE_BUGS)
-def test_a_subtle_bug_is_caught(bug: str) -> None:
-    name, source = SUBTLE_BUGS[bug]
-    report = report_on(source, name)
-    assert report.problem and report.problem.code != "exercise.mistake.exception", str(report)
-    assert len(report.charts[0].rows) <= 12
-
-
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "hint"),
     [
@@ -94,18 +76,36 @@ def test_the_hint_for_paxos_fits_the_bug(old: str, new: str, hint: str) -> None:
     assert hint in str(report_on(solution("paxos", old, new), "paxos"))
 
 
-@pytest.mark.slow
+def stored_run(name: str, source: str, check_name: str) -> ScheduledRun:
+    """Replay an exercise's schedule. Each line has an action's kind, source, target, root, call, and message."""
+    rubric = Rubric(exercises()[name].file)
+    program = Program(source)
+    program.on_call = rubric.on_call
+    (check,) = (check for check in rubric.checks if check.name == check_name)
+    invokes = invokes_of(check.operations)
+    run = ScheduledRun(program, rubric, check)
+    for line in (SCHEDULES / f"{name}.txt").read_text(encoding="utf-8").splitlines():
+        kind, sender, target, root, call, *message = line.split()
+        action = Action(kind, sender, target, int(root), int(call), *message)
+        if kind == "invoke":
+            action = action._replace(operation=invokes[action.root].payload)
+        assert run.take(action) is not None, line
+    return run
+
+
 @pytest.mark.parametrize(
-    ("name", "source", "hint"),
-    [("writing-back", RETRIES_ELSEWHERE, "even after its retry"), ("paxos", SKIPS_ACCEPT, "ballots in which they did")],
+    ("name", "source", "check", "hint"),
+    [
+        ("writing-back", RETRIES_ELSEWHERE, "Two writes", "even after its retry"),
+        ("paxos", SKIPS_ACCEPT, "Five proposers", "ballots in which they did"),
+    ],
     ids=["a retry at another coordinator", "equal values skip the second round"],
 )
-def test_a_bug_with_unfinished_attempts_is_caught_and_gets_its_hint(name: str, source: str, hint: str) -> None:
-    report = report_on(source, name)
-    assert report.word == "violated" and hint in str(report), str(report)
+def test_a_bug_with_unfinished_attempts_gets_its_hint(name: str, source: str, check: str, hint: str) -> None:
+    findings = _with_explanation(Findings(), stored_run(name, source, check), operations_before_shrinking=0)
+    assert hint in text_of(findings.hint)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("refusal", ["False", "{'ok': False}", "(False, 0)", "'no'"])
 def test_a_hint_takes_no_refusal_for_a_yes(refusal: str) -> None:
     # The only bug is in how a proposer chooses.
@@ -141,35 +141,6 @@ def test_half_of_four_nodes_is_no_majority(name: str) -> None:
     assert re.search("four nodes|Are they a majority", text_of(findings.hint))
 
 
-@pytest.mark.slow
-@pytest.mark.usefixtures("without_shrinking")
-def test_gossip_that_stops_after_many_rounds_is_caught() -> None:
-    counts = "        self.rounds = getattr(self, 'rounds', 0) + bool(self.disk)\n"
-    source = solution(
-        "gossip", "        for peer in self.peers:", f"{counts}        for peer in self.peers * (self.rounds < 15):"
-    )
-    only_outage = f"{exercises()['gossip'].file}\nCHECKS = [check for check in CHECKS if check.name == 'A long outage']"
-    assert investigate(source, only_outage).word == "violated"
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("comparison", "word"), [("last >= self.last()", "ok"), ("last[1] >= self.last()[1]", "violated")]
-)
-@pytest.mark.usefixtures("without_shrinking")
-def test_a_bug_that_takes_three_elections_is_caught(comparison: str, word: str) -> None:
-    source = read_exercise((ROOT / "examples" / "raft.py").read_text()).start
-    source = source.replace("in (None, candidate)", f"in (None, candidate) and {comparison}")
-    source = source.replace(
-        '  self.disk["log"] = log', '  if self.disk["log"][: len(log)] != log: self.disk["log"] = log'
-    )
-    only_slow = (
-        f"{exercises()['restarts'].file}\nCHECKS = [check for check in CHECKS if 'slow' in check.name]\nHINTS = []"
-    )
-    assert investigate(source, only_slow).word == word
-
-
-@pytest.mark.slow
 def test_a_failure_says_where_the_value_was_lost_and_the_runs_that_pass_show_it() -> None:
     failing, *passing = report_on(LAZY_CACHE, "restarts").charts
     lines = LAZY_CACHE.splitlines()
@@ -221,10 +192,10 @@ def test_writing_to_all_nodes_is_not_gossip() -> None:
     assert report_on(source, "gossip").word == "violated"
 
 
-@pytest.mark.slow
-def test_costs_are_compared_with_the_solution() -> None:
+def test_costs_are_compared_with_the_solution(tmp_path: Path) -> None:
     asks_twice = "        await self.quorum(Get(key), 1)\n        replies ="
-    report = str(report_on(solution("majorities", "        replies =", asks_twice), "majorities"))
+    source = solution("majorities", "        replies =", asks_twice)
+    report = str(report_on(source, with_first_check("majorities", tmp_path)))
     assert "write: round trips 1, messages 6. Our solution: 1 and 6." in report
     assert "read: round trips 2, messages 12. Our solution: 1 and 6." in report
 

@@ -7,11 +7,15 @@
   const OPTIONS = "#inspector select";
   /** How long a press may take to show something. Only a dead control takes this long. */
   const WITHIN_MS = 3000;
+  /** Long enough for anything that ticks each second. */
+  const REHEARSAL_MS = 1100;
+  const LOOK_EVERY_MS = 50;
   /** Playwright doesn't limit how long a script waits. */
   const TIMEOUT_MS = 60_000;
 
   const app = () => window.quorumscope;
-  const frame = () => new Promise((done) => setTimeout(done, 20));
+  const realTimeout = setTimeout.bind(window);
+  const frame = () => new Promise((done) => realTimeout(done, LOOK_EVERY_MS));
   const isShown = (element) => element.checkVisibility({ visibilityProperty: true });
 
   /** Wait until a condition holds, or fail with what was expected. */
@@ -20,7 +24,17 @@
       if (performance.now() > late_ms) throw new Error(`Timed out: ${expected}.`);
   }
 
-  /** Describe the page. The focus and the value of a field don't count, because the browser changes those itself. */
+  /** A name for an element that stays when the page is drawn again. */
+  function pathOf(part) {
+    if (part.id || part === document.body) return `${part.localName}#${part.id}`;
+    const siblings = [...part.parentElement.children].filter(({ localName }) => localName === part.localName);
+    return `${pathOf(part.parentElement)} > ${part.localName} ${siblings.indexOf(part)}`;
+  }
+
+  /**
+   * Return the features of the page, such as an element's text, by name. The focus and the value of a field don't
+   * count, because the browser changes those itself.
+   */
   function look() {
     // The parts would take turns, one in each frame.
     do {
@@ -35,37 +49,62 @@
     // In a presentation, the controls would fade.
     dispatchEvent(new Event("pointermove"));
     const parts = [...document.querySelectorAll("body *")].filter((part) => isShown(part) && !part.matches(UNCOUNTED));
-    const describe = (part) => {
+    const features = new Map();
+    for (const part of parts) {
+      const path = pathOf(part);
       const { x, y, width, height } = part.getBoundingClientRect();
       const { color, backgroundColor, fill, stroke } = getComputedStyle(part);
       const text = [...part.childNodes].map((node) => (node instanceof Text ? node.data : "")).join("");
-      return JSON.stringify([
-        part.localName,
-        text,
-        [x, y, width, height].map(Math.round),
-        color,
-        backgroundColor,
-        fill,
-        stroke,
-      ]);
+      features.set(`the text of ${path}`, text);
+      features.set(`the box of ${path}`, [x, y, width, height].map(Math.round).join());
+      features.set(`the colors of ${path}`, [color, backgroundColor, fill, stroke].join());
+    }
+    return features;
+  }
+
+  /** The names of the features that have changed without the press. */
+  const restless = new Set();
+
+  /** Return the names of the other features that differ between two looks. */
+  function differences(earlier, later) {
+    const names = new Set([...earlier.keys(), ...later.keys()]);
+    return [...names].filter((name) => earlier.get(name) !== later.get(name) && !restless.has(name));
+  }
+
+  function noteRestless(earlier, later) {
+    for (const name of differences(earlier, later)) restless.add(name);
+  }
+
+  /** When the press that's in progress began, or null. */
+  let pressed_ms = null;
+
+  // A timer from before a press would have fired anyway, however long it was set for.
+  for (const name of ["setTimeout", "setInterval"]) {
+    const setTimer = window[name].bind(window);
+    window[name] = (callback, delay_ms, ...values) => {
+      const set_ms = performance.now();
+      return setTimer(() => {
+        const earlier = pressed_ms !== null && set_ms < pressed_ms ? look() : null;
+        callback(...values);
+        if (earlier) noteRestless(earlier, look());
+      }, delay_ms);
     };
-    return parts.map(describe).join("\n");
   }
 
   async function pause() {
     if (app().playhead.pace.running) await app().connection.command({ type: "pause" });
   }
 
-  /** Wait until nothing changes anymore, and return the look. */
+  /** Pause the cluster, and return the look once it stays. If it never does, a rehearsal finds what's restless. */
   async function still() {
-    let latest = "";
-    await until("the page should stop changing", async () => {
+    let latest = new Map();
+    for (const late_ms = performance.now() + WITHIN_MS; performance.now() < late_ms; await frame()) {
       // “Let it run” starts the clock with a second command, which can arrive after its first effect.
       await pause();
       const previous = latest;
       latest = look();
-      return latest === previous;
-    });
+      if (differences(previous, latest).length === 0) break;
+    }
     return latest;
   }
 
@@ -127,6 +166,12 @@
 
   /** The looks that don't count as an effect. */
   let before = [];
+  let beforeRehearsal;
+
+  function swallow(event) {
+    event.preventDefault();
+    event.stopImmediatePropagation();
+  }
 
   window.presses = {
     tidy,
@@ -138,8 +183,9 @@
       return [...new Set(controlsIn(place.scope).map(nameOf))];
     },
 
-    /** Return a control, if it's still there. In a new run, it may take a moment. */
-    async find(place, name, isNewRun) {
+    /** Return a control, if it's there. In a new run, it may take a moment. */
+    async find(place, name) {
+      restless.clear();
       await tidy();
       // A card closes after most of its actions. That alone isn't an effect.
       before = place.thing && name !== "button inspector-close" ? [await still()] : [];
@@ -147,38 +193,58 @@
       const named = () => controlsIn(place.scope).find((control) => nameOf(control) === name);
       // A row that was closed still has the entries of the run before, until it's drawn again.
       if (place.thing || place.opens.length > 0 || !named()) await still();
-      for (const late_ms = performance.now() + WITHIN_MS; isNewRun && !named() && performance.now() < late_ms;)
-        await still();
+      for (const late_ms = performance.now() + WITHIN_MS; !named() && performance.now() < late_ms;) await still();
       return named() ?? null;
     },
 
-    /** Remember the look before a press, and return where to press. null: the control is covered. */
-    async remember(control) {
+    /** Add a button that does nothing but count its clicks. */
+    plant() {
+      const button = Object.assign(document.createElement("button"), { id: "dead", innerText: "Dead", clicks: 0 });
+      button.onclick = () => (button.clicks += 1);
+      const box = Object.assign(document.createElement("div"), { id: "planted" });
+      Object.assign(box.style, { position: "fixed", top: "50%", left: "50%", zIndex: 1000 });
+      box.append(button);
+      document.body.append(box);
+      return button;
+    },
+
+    /** Keep clicks from the page, and return where to press. null: the control is covered. */
+    async beginRehearsal(control) {
       // A group explains the setting that had the focus last.
       control.focus({ preventScroll: true });
       control.scrollIntoView({ block: "nearest" });
-      before.push(await still());
+      beforeRehearsal = await still();
+      addEventListener("click", swallow, true);
       const { x, y, width, height } = control.getBoundingClientRect();
       // The middle of a row can have its own button.
       const point = [x + Math.min(16, width / 2), y + height / 2];
       return control.contains(document.elementFromPoint(...point)) ? point : null;
     },
 
-    /** Describe the first things that get a new look; null: none does in time. */
-    async changes() {
-      for (const late_ms = performance.now() + WITHIN_MS; performance.now() < late_ms; await frame()) {
-        if (before.includes(look())) continue;
-        // A card that closes passes through other looks.
-        const now = app().playhead.pace.running ? look() : await still();
-        if (before.includes(now)) continue;
-        const old = new Set(before[0].split("\n"));
-        return now
-          .split("\n")
-          .filter((line) => !old.has(line))
-          .slice(0, 2)
-          .join(" ");
+    /** Note what changes anyway, and remember the look before the press. */
+    async endRehearsal() {
+      removeEventListener("click", swallow, true);
+      for (const late_ms = performance.now() + REHEARSAL_MS; performance.now() < late_ms; await frame())
+        noteRestless(beforeRehearsal, look());
+      if (app().playhead.pace.running) throw new Error("The cluster should be paused before a press.");
+      before.push(look());
+      pressed_ms = performance.now();
+    },
+
+    /** Name the first features that the press has changed; null: none has in time. */
+    async effect() {
+      const isNew = (now) => before.every((earlier) => differences(earlier, now).length > 0);
+      try {
+        for (const late_ms = performance.now() + WITHIN_MS; performance.now() < late_ms; await frame()) {
+          if (!isNew(look())) continue;
+          // A card that closes passes through other looks.
+          const now = app().playhead.pace.running ? look() : await still();
+          if (isNew(now)) return differences(before[0], now).slice(0, 2).join(", and ");
+        }
+        return null;
+      } finally {
+        pressed_ms = null;
       }
-      return null;
     },
   };
 }
