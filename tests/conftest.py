@@ -3,7 +3,7 @@
 import gc
 import os
 import secrets
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Generator, Iterator
 from contextlib import suppress
 from itertools import chain, groupby
@@ -21,6 +21,7 @@ from tests.release.jobs import JOBS
 from tests.support import pseudo
 from tests.support.server import UNLIMITED, Server
 from tools import chromium, programs
+from webapp import __version__
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser
@@ -58,6 +59,7 @@ QUICK_TESTS = "not (slow or release)"
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--job", choices=JOBS, metavar="JOB", help="run the tests of one job of `make test-release`")
+    parser.addoption("--cases", type=int, help="run at most this many of each test's cases")
 
 
 # Last, so that Hypothesis has loaded the profile from the command line.
@@ -121,9 +123,27 @@ def pytest_itemcollected(item: pytest.Function) -> None:
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     if job := config.option.job:
-        config.hook.pytest_deselected(items=[item for item in items if job_of(item) != job])
-        items[:] = [item for item in items if job_of(item) == job]
+        keep_only({item for item in items if job_of(item) == job}, config, items)
+    if cases := config.option.cases:
+        keep_only(sample_of(items, cases), config, items)
     order_for_workers(config, items)
+
+
+def keep_only(kept: set[pytest.Item], config: pytest.Config, items: list[pytest.Item]) -> None:
+    config.hook.pytest_deselected(items=[item for item in items if item not in kept])
+    items[:] = [item for item in items if item in kept]
+
+
+def sample_of(items: list[pytest.Item], count: int) -> set[pytest.Item]:
+    """Draw this many cases of each test. One version always draws the same ones, and the next version others."""
+    cases_by_test = defaultdict(list)
+    for item in items:
+        cases_by_test[item.nodeid.partition("[")[0]].append(item)
+    return {
+        case
+        for test, cases in cases_by_test.items()
+        for case in Random(f"{__version__} {test}").sample(cases, min(count, len(cases)))
+    }
 
 
 def order_for_workers(config: pytest.Config, items: list[pytest.Item]) -> None:

@@ -21,7 +21,8 @@ client's answer, and the disk of every node that's up, unless a race decides it.
 {cassandra_results}
 
 **Random stories** mix levels, transactions, outages, lost messages, hints, repairs, old tombstones, and data centers.
-If a story leaves no choice, every seed of the engine must agree. Once it matters which replica is asked, one must.
+If a story can only end one way, the engine must agree with every seed. If the result depends on which replica is
+asked, it must agree with at least one seed.
 `make test` compares {recordings} recordings. They notice all {cassandra_bugs} bugs that we plant in the engine.
 
 **With concurrent clients** and lost messages, our checker passes transactions with SERIAL reads, and finds a violation
@@ -40,9 +41,6 @@ These object stores run with n = 3, w = 2, and r = 2. A crash is SIGKILL, and a 
 {bugs} planted bugs in read repair and hints.
 
 {store_results}
-
-We also recorded a new-old inversion on Garage, while its nodes froze for up to 30 ms at a time. In four runs with 7,346
-reads, none missed an acknowledged write, but one client read 253 and then 252.
 
 No real database has confirmed our leaders, sessions, siblings, random gossip, or joining and leaving nodes. When nodes
 join or leave, Cassandra is [less safe than the engine](simplifications.md#cassandra).

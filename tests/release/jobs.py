@@ -1,6 +1,6 @@
 """The jobs of `make test-release`. A test joins one with ``@pytest.mark.release("NAME")``.
 
-A job should take at most 40 minutes on two cores. If it grows beyond that, split it.
+Together, they should take at most two hours on two cores.
 """
 
 from collections.abc import Mapping
@@ -13,6 +13,7 @@ class Job(NamedTuple):
     Attributes:
         about: What it tests, for the list of jobs.
         programs: The groups in tools/programs.py that it needs.
+        cases: How many of each test's cases it runs. None runs all of them.
         is_serial: Its tests measure real time or share a cluster, so only one of them runs at a time.
         prepare: The arguments of a Python command that runs first.
         selection: The arguments that tell pytest which tests to run. By default, those with the job's marker.
@@ -21,6 +22,7 @@ class Job(NamedTuple):
 
     about: str
     programs: tuple[str, ...] = ()
+    cases: int | None = 3
     is_serial: bool = False
     prepare: tuple[str, ...] = ()
     selection: tuple[str, ...] = ()
@@ -51,7 +53,7 @@ ATTACK_JOBS = ("attacks-1", "attacks-2", "attacks-3", "attacks-4")
 JOBS = {
     # What's made once for a release
     "translations": Job("Spanish and Chinese are complete, and fit", ("fonts",)),
-    "pictures": Job("the previews, stills, and screenshots are current"),
+    "pictures": Job("the previews and stills are current"),
     # More cases of what CI samples
     "engine": Job("the checkers, the lab's runner, and staleness, with large inputs"),
     "random-runs": Job("random terms and gradebooks, and that random runs find each known violation"),

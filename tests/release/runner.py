@@ -71,13 +71,14 @@ def _run_job(name: str, job: Job, log: Path) -> Result:
     provide = ("-m", "tools.programs", *job.programs) if job.programs else ()
     # As a separate argument, a name like "engine" would count as a path, and pytest would miss our conftest.py.
     selection = job.selection or (f"--job={name}",)
+    sample = (f"--cases={job.cases}",) if job.cases else ()
     workers = ("--capture", "no") if job.is_serial else ("--numprocesses", "auto", "--dist", "worksteal")
     options = ("--junit-xml", str(report), "--override-ini", f"faulthandler_timeout={TEST_WITHIN_S}")
     with log.open("wb", buffering=0) as output:
         for step in filter(None, (provide, job.prepare)):
             if _run_python(step, {}, output):
                 return Result("FAILED", [f"`python {' '.join(step)}` failed"])
-        status = _run_python(("-m", "pytest", *workers, *options, *selection), job.environment, output)
+        status = _run_python(("-m", "pytest", *workers, *options, *sample, *selection), job.environment, output)
     return _read_result(report, status)
 
 

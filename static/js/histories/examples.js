@@ -2,7 +2,7 @@ import { t } from "../lib/words.js";
 
 /**
  * Return histories to start with, from easy to hard. No title gives away a verdict. The last two are parts of real
- * runs, with their order and overlaps: on Cassandra 5.0.9 at ONE, and on Garage 2.2.0 (docs/ideas/real-databases.md).
+ * runs, with their order and overlaps: on Cassandra 5.0.9 at ONE, and on Garage 2.2.0 (docs/reference/platforms.md).
  */
 export const exampleHistories = () => `
 # ${t("history.example.two_readers")}
