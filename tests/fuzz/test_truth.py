@@ -6,26 +6,118 @@ from functools import cache
 
 import pytest
 
+from engine.model.commands import (
+    Configure,
+    Crash,
+    Delete,
+    Partition,
+    Read,
+    RemoveNode,
+    Restart,
+    Wipe,
+    Write,
+)
+from engine.model.units import MS
 from tests.fuzz.truth import findings_of, shown_of
-from tests.fuzz.truth_runs import TeacherRun
+from tests.fuzz.truth_runs import RandomTeacherRun, TeacherRun, scripted_run
+from tests.support.scripts import Script
 
-# After the first three, a cut meets data that moves, and a repair brings two siblings. In the next two, a node stores
-# something without a message. Then a wipe takes the only tombstone of a key that never had a value, and a leaving node
-# makes a sloppy quorum large enough to overlap.
-SAMPLE = (0, 1, 2, 5140, 5192, 100_584, 100_856, 200_973, 416_610_144)
+ONCE_WRONG = {
+    "a cut meets data that moves": Script(
+        nodes=4,
+        settings={"n": 3, "w": 2},
+        steps=[
+            Write("A", "x", "plum"),
+            10 * MS,
+            Partition((("n1", "n2", "A"), ("n3", "n4", "B"))),
+            10 * MS,
+            Configure(n=4, w=2, r=2),
+            10 * MS,
+        ],
+    ),
+    "a repair brings two siblings": Script(
+        nodes=5,
+        settings={"strategy": "coordinator", "versions": "vector"},
+        steps=[
+            Write("A", "x", "plum"),
+            Crash("n2"),
+            Configure(read_repair="blocking"),
+            Write("B", "x", "fig"),
+            MS,
+            Restart("n2"),
+            10 * MS,
+            Read("A", "x", read_from="one"),
+            Delete("B", "x"),
+            10 * MS,
+        ],
+        seed=5192,
+    ),
+    "a coordinator repairs its own copy after a timeout": Script(
+        nodes=5,
+        settings={
+            "strategy": "coordinator",
+            "n": 3,
+            "read_repair": "async",
+            "sloppy": True,
+            "suspect_after_us": 3 * MS,
+        },
+        steps=[
+            Write("A", "x", "plum"),
+            10 * MS,
+            Read("A", "x"),
+            Partition((("n3", "n4", "A"), ("n1", "n2", "n5", "B"))),
+            10 * MS,
+        ],
+        seed=100584,
+    ),
+    "a node stores its own hint": Script(
+        nodes=5,
+        settings={"latency": "UNIFORM", "n": 3, "sloppy": True, "handoff_every_us": 9 * MS, "vnodes": 13},
+        steps=[Crash("n5"), Crash("n4"), Write("B", "x", "plum"), RemoveNode("n5"), 10 * MS, Restart("n4"), 20 * MS],
+    ),
+    "a wipe takes the only tombstone of a key that never had a value": Script(
+        nodes=2,
+        settings={"w": 1, "r": 1, "write_to": "exact"},
+        steps=[Delete("A", "x"), 10 * MS, Wipe("n1"), Wipe("n2"), 10 * MS],
+    ),
+    "a leaving node makes a sloppy quorum large enough to overlap": Script(
+        nodes=5,
+        settings={},
+        steps=[
+            Crash("n4"),
+            Read("B", "x"),
+            Configure(sloppy=True),
+            Configure(n=3),
+            RemoveNode("n5"),
+            Write("A", "x", "plum"),
+            10 * MS,
+            Configure(w=1),
+            Read("A", "x"),
+            10 * MS,
+        ],
+    ),
+}
 
 
 @cache
 def drawn(seed: int) -> tuple[TeacherRun, str]:
-    run = TeacherRun(seed)
+    run = RandomTeacherRun(seed)
     return run, json.dumps(shown_of(run), ensure_ascii=False)
 
 
-@pytest.mark.parametrize("seed", SAMPLE)
+@pytest.mark.parametrize("seed", range(3))
 def test_every_claim_is_true(seed: int) -> None:
     run, shown = drawn(seed)
     findings = list(findings_of(run, json.loads(shown)))
     assert len(findings) > 100
+    assert [finding for finding in findings if not finding.is_true] == []
+
+
+@pytest.mark.parametrize("name", ONCE_WRONG)
+def test_a_run_that_was_once_wrong(name: str) -> None:
+    run = scripted_run(ONCE_WRONG[name])
+    findings = list(findings_of(run, shown_of(run)))
+    assert findings
     assert [finding for finding in findings if not finding.is_true] == []
 
 

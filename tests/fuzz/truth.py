@@ -24,7 +24,7 @@ from engine.model.changes import ClusterState, OperationState, PartitionState
 from engine.model.commands import Read, Write
 from engine.model.operations import TOMBSTONE
 from engine.model.values import Record
-from tests.fuzz.truth_runs import Ack, Moment, TeacherRun
+from tests.fuzz.truth_runs import Ack, Moment, RandomTeacherRun, TeacherRun
 from tests.support import ROOT
 from tests.support.page import NODE
 from webapp.guarantees.endpoints import table_of
@@ -375,7 +375,7 @@ def findings_of(run: TeacherRun, shown: Shown) -> Iterator[Finding]:
 
 
 def findings(seed: int) -> list[Finding]:
-    run = TeacherRun(seed)
+    run = RandomTeacherRun(seed)
     return list(findings_of(run, shown_of(run)))
 
 

@@ -5,6 +5,7 @@ The facts come from the disks and from the contents of the messages, not from wh
 
 import random
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import Any
 
 from engine.checks.monitored import MonitoredCluster
@@ -14,9 +15,11 @@ from engine.model import commands
 from engine.model.changes import Change, MessageState, OperationState
 from engine.model.commands import Command
 from engine.model.outcomes import Refused
+from engine.model.scenario import Scenario
 from engine.model.values import Siblings
 from engine.scenarios.starts import STARTS
 from engine.simulation import Simulation
+from tests.support.scripts import Script
 
 KEYS = ("x", "y")
 COMMANDS = 20
@@ -72,11 +75,10 @@ class Moment:
 
 
 class TeacherRun:
-    """One of the sandbox's starting points, and a moment after each of some random commands."""
+    """A run with a moment after each command."""
 
-    def __init__(self, seed: int) -> None:
-        self._rng = random.Random(seed)
-        self.scenario = (STARTS[0] if seed % 2 else self._rng.choice(STARTS)).scenario
+    def __init__(self, scenario: Scenario, seed: int) -> None:
+        self.scenario = scenario
         self._simulation = Simulation(self.scenario, seed)
         self._cluster = self._simulation._cluster
         self._monitored = MonitoredCluster(self._simulation)
@@ -84,79 +86,19 @@ class TeacherRun:
         self.acks: list[Ack] = []
         self.changes: list[Change] = []
         self.moments: list[Moment] = []
+        self._log: list[Command] = []
 
-        log: list[Command] = []
-        for number in range(COMMANDS):
-            command = self._command(number) if number else self._first_settings()
-            disks = self._disks()
-            try:
-                self._simulation.apply(command)
-            except Refused:
-                continue
-            self._note_own_changes(disks)
-            log.append(command)
-            self._wait(self._rng.choice(WAITS_US))
-            self.moments.append(Moment(self._simulation.fork(), tuple(log), tuple(self._arrivals), tuple(self.acks)))
-            # The page draws all changes of a moment, so the next command must have its own.
-            self._wait(1)
+    def apply(self, command: Command) -> None:
+        disks = self._disks()
+        self._simulation.apply(command)
+        self._note_own_changes(disks)
+        self._log.append(command)
 
-    def _first_settings(self) -> commands.Configure:
-        """Return settings with which copies stay apart, or get repaired. Later changes would find those too rarely."""
-        options: list[dict[str, Any]] = [
-            {"w": 1, "write_to": "exact"},
-            {"read_repair": "async"},
-            {"w": 2},
-            {"n": 3, "w": 2, "r": 2, "sloppy": True},
-        ]
-        return commands.Configure(**self._rng.choice(options))
-
-    def _command(self, number: int) -> Command:
-        rng = self._rng
-        network = self._cluster.network
-        nodes = list(self._cluster.nodes)
-        client = rng.choice("AB")
-        key = rng.choices(KEYS, (3, 1))[0]
-        down = [name for name, node in self._cluster.nodes.items() if not node.up]
-        side = rng.sample(nodes, len(nodes) // 2)
-        choices: list[tuple[Command, int]] = [
-            (commands.Write(client, key, f"a{number}"), 7),
-            (commands.Read(client, key), 3),
-            (commands.Read(client, key, read_from="one"), 2),
-            (commands.Delete(client, key), 1),
-            (commands.Crash(rng.choice(nodes)), 3),
-            (commands.Restart(rng.choice(down or nodes)), 3),
-            (commands.RestartAll(), 1),
-            (commands.Wipe(rng.choice(nodes)), 1),
-            (commands.Gossip(), 2),
-            (self._configure(), 4),
-            (commands.AddNode(), 1),
-            (commands.RemoveNode(nodes[-1]), 1),
-            (commands.Partition(((*side, "A"), (*(node for node in nodes if node not in side), "B"))), 1),
-            (commands.Heal(), 1),
-        ]
-        writes = [envelope.id for envelope in network.envelopes() if envelope.body.type in _CAUSES]
-        for message in rng.sample(writes, min(len(writes), 1)):
-            is_held = network.is_held(message)
-            choices += [(commands.Release(message), 5) if is_held else (commands.Hold(message), 30)]
-            choices += [(commands.Duplicate(message), 2)]
-        options, weights = zip(*choices, strict=True)
-        return rng.choices(options, weights)[0]
-
-    def _configure(self) -> commands.Configure:
-        rng = self._rng
-        settings = self._cluster.settings
-        n = rng.randint(1, len(self._cluster.nodes))
-        options: list[dict[str, Any]] = [
-            {"n": n, "w": min(settings.w, n), "r": min(settings.r, n)},
-            {"w": rng.randint(1, settings.n)},
-            {"r": rng.randint(1, settings.n)},
-            {"w": settings.n - settings.r + 1, "write_to": "all"},
-            {"read_repair": rng.choice(["async", "blocking"])},
-            {"sloppy": not settings.sloppy},
-            {"catch_up_on_restart": True},
-            {"strategy": rng.choice(["client", "coordinator", "leader"])},
-        ]
-        return commands.Configure(**rng.choice(options))
+    def keep_moment_after(self, duration_us: int) -> None:
+        self._wait(duration_us)
+        self.moments.append(Moment(self._simulation.fork(), tuple(self._log), tuple(self._arrivals), tuple(self.acks)))
+        # The page draws all changes of a moment, so the next command must have its own.
+        self._wait(1)
 
     def _wait(self, duration_us: int) -> None:
         """Run one event at a time, to see what each message does."""
@@ -216,6 +158,90 @@ class TeacherRun:
         for name, message in messages.items():
             if message.type in ACKS and message.fate == "in_flight" and not message.code:
                 self.acks.append(Ack(name, envelope.target, offered, before, after))
+
+
+class RandomTeacherRun(TeacherRun):
+    """Random commands at one of the sandbox's starting points."""
+
+    def __init__(self, seed: int) -> None:
+        self._rng = random.Random(seed)
+        super().__init__((STARTS[0] if seed % 2 else self._rng.choice(STARTS)).scenario, seed)
+        for number in range(COMMANDS):
+            command = self._command(number) if number else self._first_settings()
+            try:
+                self.apply(command)
+            except Refused:
+                continue
+            self.keep_moment_after(self._rng.choice(WAITS_US))
+
+    def _first_settings(self) -> commands.Configure:
+        """Return settings with which copies stay apart, or get repaired. Later changes would find those too rarely."""
+        options: list[dict[str, Any]] = [
+            {"w": 1, "write_to": "exact"},
+            {"read_repair": "async"},
+            {"w": 2},
+            {"n": 3, "w": 2, "r": 2, "sloppy": True},
+        ]
+        return commands.Configure(**self._rng.choice(options))
+
+    def _command(self, number: int) -> Command:
+        rng = self._rng
+        network = self._cluster.network
+        nodes = list(self._cluster.nodes)
+        client = rng.choice("AB")
+        key = rng.choices(KEYS, (3, 1))[0]
+        down = [name for name, node in self._cluster.nodes.items() if not node.up]
+        side = rng.sample(nodes, len(nodes) // 2)
+        choices: list[tuple[Command, int]] = [
+            (commands.Write(client, key, f"a{number}"), 7),
+            (commands.Read(client, key), 3),
+            (commands.Read(client, key, read_from="one"), 2),
+            (commands.Delete(client, key), 1),
+            (commands.Crash(rng.choice(nodes)), 3),
+            (commands.Restart(rng.choice(down or nodes)), 3),
+            (commands.RestartAll(), 1),
+            (commands.Wipe(rng.choice(nodes)), 1),
+            (commands.Gossip(), 2),
+            (self._configure(), 4),
+            (commands.AddNode(), 1),
+            (commands.RemoveNode(nodes[-1]), 1),
+            (commands.Partition(((*side, "A"), (*(node for node in nodes if node not in side), "B"))), 1),
+            (commands.Heal(), 1),
+        ]
+        writes = [envelope.id for envelope in network.envelopes() if envelope.body.type in _CAUSES]
+        for message in rng.sample(writes, min(len(writes), 1)):
+            is_held = network.is_held(message)
+            choices += [(commands.Release(message), 5) if is_held else (commands.Hold(message), 30)]
+            choices += [(commands.Duplicate(message), 2)]
+        options, weights = zip(*choices, strict=True)
+        return rng.choices(options, weights)[0]
+
+    def _configure(self) -> commands.Configure:
+        rng = self._rng
+        settings = self._cluster.settings
+        n = rng.randint(1, len(self._cluster.nodes))
+        options: list[dict[str, Any]] = [
+            {"n": n, "w": min(settings.w, n), "r": min(settings.r, n)},
+            {"w": rng.randint(1, settings.n)},
+            {"r": rng.randint(1, settings.n)},
+            {"w": settings.n - settings.r + 1, "write_to": "all"},
+            {"read_repair": rng.choice(["async", "blocking"])},
+            {"sloppy": not settings.sloppy},
+            {"catch_up_on_restart": True},
+            {"strategy": rng.choice(["client", "coordinator", "leader"])},
+        ]
+        return commands.Configure(**rng.choice(options))
+
+
+def scripted_run(script: Script) -> TeacherRun:
+    """Play a script that begins with a command. Each of its pauses ends with a moment."""
+    played = script.play()
+    run = TeacherRun(script.scenario, script.seed)
+    for (at_us, command), (next_us, _) in pairwise([*played.log, (played.sim.now_us, None)]):
+        run.apply(command)
+        if next_us > at_us:
+            run.keep_moment_after(next_us - at_us - 1)
+    return run
 
 
 def _cause_of(message: Message) -> str:

@@ -17,6 +17,8 @@ from tests.support.observed_run import ObservedRun, Step
 
 # Long enough for an operation without faults to end.
 _USUAL_PAUSE_US = 10 * MS
+# It needs nothing, so it applies to every run.
+NO_PROMISE = Rule("convergence", ("client", "coordinator", "leader", "cassandra"), ())
 
 
 class Script(Struct, frozen=True):
@@ -27,19 +29,21 @@ class Script(Struct, frozen=True):
         steps: Commands and pauses. A message is named by its type and route, as in "put_request A>n2". If several
             such messages are in flight or held, "put_request A>n2 #2" is the second oldest.
         seed: For the engine's own choices, such as a coordinator or the winner of an election.
+        options: Arguments for the test that judges the run, such as the moment at which a page joins it.
     """
 
     nodes: int
     settings: dict[str, Any]
     steps: list[Step]
     seed: int = 1
+    options: dict[str, Any] = {}
 
     @property
     def scenario(self) -> Scenario:
         settings = combined(Configure(latency="EVEN"), self.settings)
         return Scenario(name="t", title="", claim="", nodes=self.nodes, settings=settings)
 
-    def play(self, rule: Rule) -> ObservedRun:
+    def play(self, rule: Rule = NO_PROMISE) -> ObservedRun:
         """Return the run at the end of the steps. Refused commands are left out."""
         run = ObservedRun(rule, self.scenario, self.seed)
         for step in self.steps:
@@ -53,13 +57,13 @@ class Script(Struct, frozen=True):
 
     def __str__(self) -> str:
         """Return it as Python code."""
-        settings = ", ".join(f"{name!r}: {_code(value, name)}" for name, value in self.settings.items())
         steps = ", ".join(_code(step, "pause_us") for step in self.steps)
         seed = "" if self.seed == 1 else f", seed={self.seed}"
-        return f"Script(nodes={self.nodes}, settings={{{settings}}}, steps=[{steps}]{seed})"
+        options = f", options={_dict_code(self.options)}" if self.options else ""
+        return f"Script(nodes={self.nodes}, settings={_dict_code(self.settings)}, steps=[{steps}]{seed}{options})"
 
 
-def script_of(run: ObservedRun) -> Script:
+def script_of(run: ObservedRun, **options: object) -> Script:
     """Return a script that repeats a run exactly."""
     replay = ObservedRun(run.rule, run.scenario, run.sim.seed)
     settings = {"latency": replay.settings.latency} | named(run.scenario.settings)
@@ -73,7 +77,7 @@ def script_of(run: ObservedRun) -> Script:
             steps += [pause_us, command]
         replay.do(command)
     steps.append(run.sim.now_us - replay.sim.now_us)
-    return Script(run.scenario.nodes, settings, _join_pauses(steps), run.sim.seed)
+    return Script(run.scenario.nodes, settings, _join_pauses(steps), run.sim.seed, options)
 
 
 def _message_names(run: ObservedRun) -> dict[str, str]:
@@ -146,6 +150,11 @@ def _with_simpler_step(script: Script, index: int) -> Iterator[Script]:
 
 
 # Printing
+
+
+def _dict_code(values: dict[str, Any]) -> str:
+    entries = ", ".join(f"{name!r}: {_code(value, name)}" for name, value in values.items())
+    return f"{{{entries}}}"
 
 
 def _code(value: object, name: str) -> str:

@@ -1,20 +1,24 @@
 """Random runs of Paxos."""
 
 import random
-from contextlib import suppress
 
-from engine import Refused
 from engine.model import commands
 from engine.model.changes import Change, MessageState
 from engine.model.commands import CompareAndSet, Crash, Drop, Read, Restart, Skew
 from engine.model.units import MS
 from tests.engine.cassandra.outcomes import Ring
+from tests.support.observed_run import ObservedRun
+from tests.support.scripts import NO_PROMISE
 
 REQUESTS = ("prepare", "paxos_read", "propose", "commit")
 REPLIES = ("promise", "reject", "paxos_value", "accept", "commit_ack")
 
 
 def random_run(seed: int) -> list[Change]:
+    return contended_run(seed).changes
+
+
+def contended_run(seed: int) -> ObservedRun:
     """Let two or three clients contend for a key, with faults in every phase. Values repeat."""
     rng = random.Random(seed)
     rf = rng.choice(([3], [3], [3], [2], [4], [5], [2, 1]))
@@ -25,23 +29,20 @@ def random_run(seed: int) -> list[Change]:
         "detect_after_us": rng.choice((0, 1_000 * MS)),
         "retries": rng.choice((0, 1)),
     }
-    sim = Ring(rf, seed=seed, **settings).sim
-    sim.apply(commands.AddClient())
+    run = ObservedRun(NO_PROMISE, Ring(rf, **settings).sim.scenario, seed)
+    sim, do = run.sim, run.do
+    do(commands.AddClient())
     clients, nodes = "ABC"[: rng.choice((2, 3))], [f"n{place + 1}" for place in range(sum(rf))]
     lossy = rng.sample(REQUESTS + REPLIES, rng.randint(0, 2))
     shares = {kind: rng.choice((0, 0, 0.03, 0.1)) for kind in (commands.Duplicate, commands.Hold, Crash)}
-    changes: list[Change] = []
     held: list[str] = []
-
-    def do(*some: commands.Command) -> None:
-        for command in some:
-            with suppress(Refused):
-                sim.apply(command)
+    seen = 0
 
     def advance(ms: int) -> None:
+        nonlocal seen
         for _ in range(ms):
-            sim.run_until(sim.now_us + MS)
-            changes.extend(new := sim.take_changes())
+            run.wait(MS)
+            new, seen = run.changes[seen:], len(run.changes)
             for change in new:
                 if isinstance(sent := change.fields, MessageState) and sent.fate == "in_flight":
                     disturb(change.id, sent)
@@ -70,11 +71,8 @@ def random_run(seed: int) -> list[Change]:
             do(Restart(node))
         while held and rng.random() < 0.6:
             do(commands.Deliver(held.pop(rng.randrange(len(held)))))
-    do(*map(commands.Release, held))
-    sim.run_until(sim.now_us + 150 * MS)
+    do(*map(commands.Release, held), 150 * MS)
     # Different majorities have to agree in the end.
     for node in rng.sample(nodes, 2):
-        do(Crash(node), Read("A", "x", level="SERIAL"))
-        sim.run_until(sim.now_us + 150 * MS)
-        do(Restart(node))
-    return changes + sim.take_changes()
+        do(Crash(node), Read("A", "x", level="SERIAL"), 150 * MS, Restart(node))
+    return run

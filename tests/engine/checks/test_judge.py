@@ -26,12 +26,15 @@ from engine.model.commands import (
     Wipe,
     Write,
 )
+from engine.model.datacenters import Datacenter
 from engine.model.operations import TOMBSTONE
 from engine.model.units import DAY, MS, SECOND
-from tests.engine.properties.one_judge import compare, mixed_run
+from tests.engine.properties.one_judge import compare, disagreements, mixed_run
 from tests.support.check_codes import REASONS
 from tests.support.checked_run import CheckedRun
+from tests.support.protocols import chain_replication
 from tests.support.random_runs import CLUSTER_COMMANDS
+from tests.support.scripts import Script
 from tests.support.short_histories import changes_of, story
 
 APPLE = Write("A", "x", "apple")
@@ -173,18 +176,97 @@ def test_every_way_to_ask_agrees_in_random_runs() -> None:
     assert [problem for seed in range(12) for problem in compare(seed)] == []
 
 
-@pytest.mark.parametrize(
-    "seed",
-    [
-        pytest.param(185252036, id="a version repeats"),
-        pytest.param(185252298, id="a wiped delete after a purged one"),
-        pytest.param(416609930, id="a failed write that has expired outranks a later one"),
-        pytest.param(416611245, id="a write is lost and replaced in one moment"),
-        pytest.param(416611602, id="a wiped write has a lower version than a purged delete"),
-    ],
-)
-def test_the_second_judge_leaves_open_what_the_disks_do_not_show(seed: int) -> None:
-    assert compare(seed) == []
+MISJUDGED = {
+    "a version repeats": Script(
+        nodes=2,
+        settings={"strategy": "chain"},
+        steps=[Write("A", "x", "b"), 10 * MS, Write("A", "x", "c"), Wipe("n1"), 10 * MS],
+    ),
+    "a wiped delete after a purged one": Script(
+        nodes=3,
+        settings={"versions": "vector", "tombstone_gc": "timeout"},
+        steps=[
+            Crash("n1"),
+            Delete("A", "x"),
+            10 * MS,
+            SkipTime(11 * DAY),
+            Delete("A", "x"),
+            10 * MS,
+            Wipe("n2"),
+            Wipe("n3"),
+        ],
+    ),
+    "a failed write that has expired outranks a later one": Script(
+        nodes=4,
+        settings={
+            "datacenters": (
+                Datacenter("dc1", 3, (("n1", "n2", "n3"),), clients=("A", "C")),
+                Datacenter("dc2", 0, (("n4",),), clients=("B",)),
+            ),
+            "versions": "clock",
+            "timeout_us": 5 * MS,
+        },
+        steps=[
+            Skew("A", -56_861_831),
+            Write("B", "x", "plum", via="n1", ttl_us=5 * MS),
+            10 * MS,
+            Read("A", "x"),
+            10 * MS,
+            Write("A", "x", "fig", via="n1"),
+            10 * MS,
+        ],
+    ),
+    "a write is lost and replaced in one moment": Script(
+        nodes=3,
+        settings={"strategy": "cassandra", "versions": "clock"},
+        steps=[
+            Read("B", "x"),
+            Skew("n1", SECOND),
+            Write("B", "x", "plum"),
+            10 * MS,
+            Read("B", "x"),
+            Crash("n1"),
+            Crash("n3"),
+            Write("A", "x", "fig"),
+            10 * MS,
+            Restart("n3"),
+            Crash("n2"),
+            Delete("A", "x"),
+            Restart("n1"),
+            Read("B", "x"),
+            Read("B", "x"),
+            Write("B", "x", "kiwi"),
+            Delete("B", "x"),
+            MS,
+            Write("A", "x", "pear"),
+            10 * MS,
+        ],
+        seed=416611245,
+    ),
+    "a wiped write has a lower version than a purged delete": Script(
+        nodes=4,
+        settings={"strategy": "cassandra", "n": 3, "tombstone_gc": "repair"},
+        steps=[
+            Delete("B", "x"),
+            10 * MS,
+            SkipTime(11 * DAY),
+            Repair(),
+            10 * MS,
+            Crash("n2"),
+            Write("B", "x", "plum"),
+            10 * MS,
+            Wipe("n1"),
+            Wipe("n4"),
+        ],
+    ),
+}
+
+
+@pytest.mark.parametrize("name", MISJUDGED)
+def test_a_run_that_once_fooled_the_second_judge(name: str) -> None:
+    with chain_replication():
+        run = MISJUDGED[name].play()
+    assert disagreements(run) == []
 
 
 @pytest.mark.slow

@@ -206,7 +206,9 @@ def mixed_run(seed: int) -> ObservedRun:
 
 
 def compare(seed: int) -> list[str]:
-    """Return a line for each disagreement in a run."""
-    run = mixed_run(seed)
+    return disagreements(mixed_run(seed))
+
+
+def disagreements(run: ObservedRun) -> list[str]:
     with chain_replication():
         return [f"{name}: {problem}" for name, problem in comparisons(run) if problem]

@@ -12,9 +12,10 @@ from engine.checks.read_reports import LiveReadReports
 from engine.checks.strip import LiveStrip
 from engine.kernel.copying import fork
 from engine.model.changes import Change
+from engine.model.commands import Configure
 from engine.model.traffic import BarState, CutState, LaneState
 from tests.judge.strip import PARTS, judge
-from tests.support.traffic_runs import TrafficRun
+from tests.support.observed_run import ObservedRun
 from webapp.runs.commands import Compare
 from webapp.runs.run import Run
 from webapp.store.log_store import RoomRow
@@ -30,14 +31,14 @@ class RoomReplay:
         keyframes: The present of the first cluster, at some moments.
     """
 
-    def __init__(self, run: TrafficRun) -> None:
+    def __init__(self, run: ObservedRun, compared: Configure | None) -> None:
         self._rng = random.Random(run.sim.seed)
         self._room = Run(RoomRow("room", ENGINE_VERSION, "", run.sim.seed), scenario=run.scenario)
         self.changes: tuple[list[Change], list[Change]] = [], []
         self.keyframes: dict[int, list[Change]] = {}
-        if run.compared:
+        if compared:
             with suppress(Refused):
-                self._room.apply("", Compare(run.compared))
+                self._room.apply("", Compare(compared))
         for at_us, command in run.log:
             self._advance(at_us)
             self._room.apply("", command)
@@ -82,7 +83,7 @@ def _results(parts: list[Change]) -> tuple[object, ...]:
     return states, looks
 
 
-def _differences(run: TrafficRun, replay: RoomReplay) -> Iterator[str]:
+def _differences(run: ObservedRun, replay: RoomReplay) -> Iterator[str]:
     parts = _parts(replay.changes[0])
     if _results(parts) != _results(_parts(LiveStrip().watch(LiveReadReports().watch(run.changes)))):
         yield "The strip depends on how the run is sliced"
@@ -93,14 +94,16 @@ def _differences(run: TrafficRun, replay: RoomReplay) -> Iterator[str]:
             yield f"The present differs from the changes so far: at {at_us} µs"
 
 
-def compare(seed: int) -> tuple[Counter[str], list[str], RoomReplay]:
-    """Return how often a run has each kind of comparison and command, a line for each problem, and its changes."""
-    run = TrafficRun(seed)
-    replay = RoomReplay(run)
+def compare(run: ObservedRun, compared: Configure | None = None) -> tuple[Counter[str], list[str], RoomReplay]:
+    """Return how often a run has each kind of comparison and command, a line for each problem, and its changes.
+
+    ``compared`` has the settings of a second cluster.
+    """
+    replay = RoomReplay(run, compared)
     counts = Counter(type(command).__name__ for _, command in run.log)
     problems = [*_differences(run, replay)]
     for changes in replay.changes:
-        compared, found = judge(changes)
-        counts += compared
+        comparisons, found = judge(changes)
+        counts += comparisons
         problems += found
     return counts, problems, replay

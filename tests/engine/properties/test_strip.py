@@ -6,29 +6,73 @@ import pytest
 from msgspec import structs
 
 from engine.model.changes import Change
-from engine.model.commands import Configure, Crash, Heal, Partition, Traffic
+from engine.model.commands import (
+    AddNode,
+    Configure,
+    Crash,
+    Delete,
+    Drop,
+    Heal,
+    Partition,
+    Read,
+    Restart,
+    Traffic,
+    Workload,
+)
 from engine.model.traffic import Counts
+from engine.model.units import MS
 from tests.engine.properties.strip import compare
 from tests.judge.strip import judge
 from tests.support.running import SANDBOX, Running
+from tests.support.scripts import Script
 from tests.support.seeds import with_seeds
+from tests.support.traffic_runs import TrafficRun
 
 
 @with_seeds(8, fuzz=30)
 def test_the_strip_agrees_with_the_second_judge(seeds: range) -> None:
-    assert [(seed, problem) for seed in seeds for problem in compare(seed)[1]] == []
+    runs = {seed: TrafficRun(seed) for seed in seeds}
+    assert [(seed, problem) for seed, run in runs.items() for problem in compare(run, run.compared)[1]] == []
 
 
-@pytest.mark.parametrize(
-    "seed",
-    [
-        pytest.param(70063, id="a change and a read at once"),
-        pytest.param(70476, id="a restart and a crash at once"),
-        pytest.param(73055, id="dropped messages, and then a larger w"),
-    ],
-)
-def test_a_strip_that_was_once_wrong(seed: int) -> None:
-    assert compare(seed)[1] == []
+ONCE_WRONG = {
+    "a change and a read at the same time": Script(
+        nodes=4, settings={}, steps=[Traffic("steady"), 10 * MS, Configure(r=4), Read("A", "x"), 10 * MS]
+    ),
+    "a restart and a crash at the same time": Script(
+        nodes=1, settings={}, steps=[Workload(201), Crash("n1"), 10 * MS, Restart("n1"), Crash("n1")]
+    ),
+    "a dropped message, and then a larger w": Script(
+        nodes=5,
+        settings={"versions": "counter", "timeout_us": 6 * MS},
+        steps=[
+            Workload(101),
+            10 * MS,
+            Crash("n2"),
+            Crash("n5"),
+            Delete("B", "y"),
+            Drop("put_request B>n1"),
+            Configure(r=1),
+            MS,
+            Configure(w=5),
+            10 * MS,
+        ],
+        seed=73055,
+    ),
+    "a node crashes while it joins": Script(
+        nodes=3, settings={"strategy": "leader"}, steps=[Traffic("steady"), 10 * MS, AddNode(), Crash("n4")]
+    ),
+    "a request begins between two quick changes": Script(
+        nodes=5,
+        settings={},
+        steps=[Workload(501), 10 * MS, Crash("n4"), 10 * MS, Configure(r=5), 2 * MS, Configure(w=5), 10 * MS],
+    ),
+}
+
+
+@pytest.mark.parametrize("name", ONCE_WRONG)
+def test_a_strip_that_was_once_wrong(name: str) -> None:
+    assert compare(ONCE_WRONG[name].play())[1] == []
 
 
 @pytest.fixture(scope="module")

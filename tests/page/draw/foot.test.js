@@ -123,3 +123,15 @@ test("a client that waits for its coordinator says so only once", async () => {
   screen.shows("#stage g[data-client=B]", "waits");
   assert.deepEqual(screen.texts("#stage g[data-client=B] .blank"), []);
 });
+
+test("while a write's replicas are replaced, its foot counts for the quorum that is still missing", async () => {
+  const screen = await showRun(10, [
+    configure("coordinator", { n: 1, w: 1, r: 1 }),
+    [0, write("apple")],
+    // That's the only old replica. The new ones answer first.
+    [5, { type: "slow", node: "n2", factor: 9 }],
+    [5, { type: "configure", n: 3, w: 1 }],
+    [5, write("plum", { via: "n3" })],
+  ]);
+  assert.match(screen.all("#stage .foot")[0].textContent, /0 of 1/);
+});

@@ -3,7 +3,6 @@
  * same picture as playing to it. GOSSIP_SEEDS has the first seed, and how many runs of five rounds to check.
  */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { captionText } from "../../../static/js/model/caption.js";
 import { exchangesIn } from "../../../static/js/model/exchanges.js";
@@ -11,6 +10,7 @@ import { sceneAt } from "../../../static/js/model/scene.js";
 import { Selection } from "../../../static/js/model/selection.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 import { Judge, Truth, textOf } from "../../support/page/gossip_judge.js";
+import { judgeRandomRuns, randomRuns, testScripts } from "../../support/page/judged_runs.js";
 import { useDocument } from "../../support/page/runs.js";
 
 // Scripts that draw need a document, and their libraries, before they load.
@@ -20,14 +20,15 @@ const { loadSituations } = await import("../../../static/js/model/side_caption.j
 await Promise.all([loadMarks(), loadSituations()]);
 const { captionIn, drawCaption } = await import("../../../static/js/rooms/analysis/caption.js");
 
-/** Drawing takes long. So a run only gets this many pictures, besides those of each round's start, trouble, and end. */
+/**
+ * Drawing takes long. So a random run only gets this many pictures, besides those of each round's start, trouble, and
+ * end. A stored script gets all.
+ */
 const SAMPLES = 8;
+const SAMPLES_AFTER_JOINING = 3;
 
-function randomRuns(seeds) {
-  const script = ["-m", "tests.support.page.gossip_runs", ...seeds.split(" ")];
-  const lines = execFileSync(process.env.PYTHON ?? ".venv/bin/python", script, { maxBuffer: 2 ** 29 }).toString();
-  return lines.trimEnd().split("\n");
-}
+/** How often each claim has been checked. */
+const counts = {};
 
 function viewOf(timeline, at_us) {
   return { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, selection: new Selection(), isMoving: false };
@@ -72,12 +73,11 @@ class Screen {
 }
 
 class Report {
-  counts = {};
   problems = [];
 
   expect(holds, claim, where, text) {
-    this.counts[claim] = (this.counts[claim] ?? 0) + 1;
-    if (!holds) this.problems.push(`${claim} | seed ${where.seed}, step ${where.step} | ${text}`);
+    counts[claim] = (counts[claim] ?? 0) + 1;
+    if (!holds) this.problems.push(`${claim} | step ${where.step} | ${text}`);
   }
 
   judge(truth, { stage, caption }, isComplete = true) {
@@ -93,7 +93,7 @@ function play(run, report) {
   const timeline = new Timeline();
   const screen = new Screen();
   const first = Object.values(run.messages)[0]?.sent ?? steps.length;
-  const stride = Math.ceil((steps.length - first) / SAMPLES);
+  const stride = run.isStored ? 1 : Math.ceil((steps.length - first) / SAMPLES);
   const pictures = [];
   let before = {};
   for (const [step, { at_us, changes, command }] of steps.entries()) {
@@ -119,7 +119,7 @@ function play(run, report) {
     const later_us = Math.floor((at_us + next_us) / 2);
     report.judge(truth, screen.show({ ...view, at_us: later_us }));
     if (next_us > at_us)
-      pictures.push({ truth, at_us: later_us, played: (!isRunning || step % 2) && screen.describe() });
+      pictures.push({ truth, at_us: later_us, played: (run.isStored || !isRunning || step % 2) && screen.describe() });
   }
   return pictures;
 }
@@ -144,39 +144,38 @@ function scrub(run, pictures, report) {
 
 /** Join a run in the middle of a round, or forget what came before that. */
 function joinLate(run, pictures, report) {
-  const { steps, seed } = run;
-  const joins = [...steps.keys()].filter((step) => steps[step].snapshot);
-  const join = joins[seed % (joins.length - 1)] ?? joins[0];
+  const { steps } = run;
+  const { step: join, snapshot } = run.join;
   const timeline = Timeline.of(steps.slice(0, join + 1).flatMap(({ changes }) => changes));
-  if (seed % 11 < 6) timeline.begin(steps[join].snapshot, steps[join].at_us);
+  if (snapshot) timeline.begin(snapshot, steps[join].at_us);
   else timeline.forget(steps[join].at_us);
   const screen = new Screen();
   report.judge(new Truth(run, join), screen.show(viewOf(timeline, steps[join].at_us)), false);
   timeline.append(steps.slice(join + 1).flatMap(({ changes }) => changes));
-  for (const { truth, at_us } of pictures.filter((picture) => picture.truth.step > join).slice(0, 3))
+  const later = pictures.filter(({ truth }) => truth.step > join);
+  for (const { truth, at_us } of run.isStored ? later : later.slice(0, SAMPLES_AFTER_JOINING))
     report.judge(truth, screen.show(viewOf(timeline, at_us)), false);
 }
 
-test("gossip's picture and captions agree with the run, whether it's played, scrubbed, or joined late", async () => {
+function gossipProblems(run) {
   const report = new Report();
-  for (const line of (process.env.GOSSIP_SEEDS ?? "9 5").split(",").flatMap(randomRuns)) {
-    const run = JSON.parse(line);
-    const pictures = play(run, report);
-    scrub(run, pictures, report);
-    joinLate(run, pictures, report);
-    // The document only frees its elements between tasks.
-    await new Promise(setImmediate);
-  }
-  for (const [claim, count] of Object.entries(report.counts).sort()) console.log(`Checked ${count} × ${claim}`);
-  for (const problem of report.problems) console.log(`Wrong: ${problem}`);
-  assert.equal(report.problems.length, 0);
-  assert.ok(report.counts["complete: a learner has its arrow"] > 0);
+  const pictures = play(run, report);
+  scrub(run, pictures, report);
+  if (run.join) joinLate(run, pictures, report);
+  return report.problems;
+}
+
+if (!process.env.GOSSIP_SEEDS) await testScripts("gossip", gossipProblems);
+
+test("gossip's picture and captions agree with the run, whether it's played, scrubbed, or joined late", async () => {
+  await judgeRandomRuns("gossip", process.env.GOSSIP_SEEDS ?? "9 5", gossipProblems);
+  for (const [claim, count] of Object.entries(counts).sort()) console.log(`Checked ${count} × ${claim}`);
+  assert.ok(counts["complete: a learner has its arrow"] > 0);
 });
 
-test("a stage that switches to another run keeps nothing of a message with the same ID", () => {
-  const timelines = randomRuns("0 6").map((line) =>
-    Timeline.of(JSON.parse(line).steps.flatMap((step) => step.changes)),
-  );
+test("a stage that switches to another run keeps nothing of a message with the same ID", async () => {
+  const runs = await Array.fromAsync(randomRuns("gossip", "0 6"));
+  const timelines = runs.map(({ steps }) => Timeline.of(steps.flatMap((step) => step.changes)));
   const contents = ({ stage }) => [...stage.messages.dots.values()].map(({ id, text }) => `${id} ${text}`).sort();
   const screen = new Screen();
   let switches = 0;

@@ -3,8 +3,6 @@
  * STRIP_SEEDS has the first seed, and how many runs to check.
  */
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { headlineText } from "../../../static/js/model/caption.js";
 import { changeName } from "../../../static/js/model/changes.js";
@@ -13,6 +11,7 @@ import { situationOf } from "../../../static/js/model/situation.js";
 import { stripAt } from "../../../static/js/model/strip.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 import { STYLES } from "../../../static/js/model/values.js";
+import { judgeRandomRuns, testScripts } from "../../support/page/judged_runs.js";
 import { outlineOf } from "../../support/page/recording.js";
 import { Screen, sandboxHandlers } from "../../support/page/screen.js";
 import { factsAt, isTrue, unused } from "../../support/page/situation_claims.js";
@@ -22,7 +21,6 @@ const { render } = await import("lit");
 const { drawStrip, layOutStrip } = await import("../../../static/js/draw/strip.js");
 const { shapeOf } = await import("../../../static/js/draw/values.js");
 
-const SEEDS = (process.env.STRIP_SEEDS ?? "0 3").split(" ");
 /** A situation can only change with these. */
 const KINDS = new Set(["phase", "bar", "strip", "traffic", "workload", "cluster", "node", "link", "replicas"]);
 const WIDTHS = [320, 360, 450, 599, 600, 683, 1000, 1400];
@@ -113,12 +111,12 @@ function sizeFor(number) {
   return { width, units: width < 600 ? 12 : 16, isLow: width < 600, ...(number % 3 ? {} : compared) };
 }
 
-function* drawingProblems(timeline, changes, seed, keyframes) {
+function* drawingProblems(timeline, changes, firstSize, keyframes) {
   const phaseChanges = changes.filter(({ kind, fields }) => kind === "phase" && fields);
   const spread = [0.3, 0.6, 0.999].map((share) => [phaseChanges[Math.floor(share * phaseChanges.length)]?.at_us]);
   for (const [i, [at_us, keyframe]] of [...spread, ...keyframes.slice(-1)].entries()) {
     if (at_us === undefined || !stripAt(timeline, at_us)) continue;
-    const size = sizeFor(seed + 3 * i);
+    const size = sizeFor(firstSize + 3 * i);
     const scrubbed = drawingOf(timeline, at_us, size);
     for (const problem of problemsOf(scrubbed, timeline, at_us, size))
       yield `${problem}, ${size.width} px, at ${at_us}`;
@@ -154,23 +152,23 @@ function stageAfter(timeline, before_us, at_us) {
   return String(lines.map(sortedWords).sort());
 }
 
-test("the strip and the caption agree with the second judge", async () => {
-  const script = ["-m", "tests.support.page.judged_strips", ...SEEDS];
-  const python = spawn(process.env.PYTHON ?? ".venv/bin/python", script, { stdio: ["ignore", "pipe", "inherit"] });
-  for await (const line of createInterface(python.stdout)) {
-    const { seed, clusters, keyframes, ...judged } = JSON.parse(line);
-    const found = [...judged.problems];
-    for (const [side, changes] of clusters.entries()) {
-      const timeline = wholeTimeline(changes);
-      found.push(...captionProblems(timeline, changes));
-      found.push(...drawingProblems(timeline, changes, seed, side ? [] : keyframes));
-    }
-    const kinds = Map.groupBy(found, (problem) => problem.replace(/\d+/g, ""));
-    for (const [first] of kinds.values()) console.log(`${first} (seed ${seed})`);
-    count("problems", kinds.size);
-    for (const [name, amount] of Object.entries({ runs: 1, ...judged.counts })) count(name, amount);
+/** Return the first problem of each kind. */
+function stripProblems({ clusters, keyframes, size, ...judged }) {
+  const found = [...judged.problems];
+  for (const [side, changes] of clusters.entries()) {
+    const timeline = wholeTimeline(changes);
+    found.push(...captionProblems(timeline, changes));
+    found.push(...drawingProblems(timeline, changes, size, side ? [] : keyframes));
   }
+  for (const [name, amount] of Object.entries({ runs: 1, ...judged.counts })) count(name, amount);
+  const kinds = Map.groupBy(found, (problem) => problem.replace(/\d+/g, ""));
+  return [...kinds.values()].map(([first]) => first);
+}
+
+if (!process.env.STRIP_SEEDS) await testScripts("strip", stripProblems);
+
+test("the strip and the caption agree with the second judge", async () => {
+  await judgeRandomRuns("strip", process.env.STRIP_SEEDS ?? "0 3", stripProblems);
   console.log(`Checked ${JSON.stringify(counts)}, but not ${unused().join(" ")}`);
-  assert.equal(counts.runs, Number(SEEDS[1]));
-  assert.equal(counts.problems, 0);
+  assert.ok(counts.texts > 0 && counts.drawings > 0);
 });

@@ -3,7 +3,6 @@
  * READ_SEEDS has the first seed, and how many runs to check.
  */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { captionText } from "../../../static/js/model/caption.js";
 import { staleText } from "../../../static/js/model/descriptions.js";
@@ -11,15 +10,14 @@ import { pairs } from "../../../static/js/model/quorums.js";
 import { sceneAt } from "../../../static/js/model/scene.js";
 import { Selection } from "../../../static/js/model/selection.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
+import { judgeRandomRuns, testScripts } from "../../support/page/judged_runs.js";
 import { useDocument } from "../../support/page/runs.js";
 
 useDocument();
 const { captionIn } = await import("../../../static/js/rooms/analysis/caption.js");
 const { explanation } = await import("../../../static/js/rooms/inspector/why.js");
 
-const script = ["-m", "tests.support.page.judged_reads", ...(process.env.READ_SEEDS ?? "0 20").split(" ")];
-const output = execFileSync(process.env.PYTHON ?? ".venv/bin/python", script, { maxBuffer: 2 ** 29 });
-const RUNS = String(output).trim().split("\n");
+const counts = { stale: 0, backward: 0, fresh: 0, undecided: 0 };
 
 /** Return what a text calls a read. */
 function kindIn(whole) {
@@ -43,25 +41,27 @@ function textsAbout(timeline, id) {
   return { caption: captionText(captionIn(view)), heading: staleText(timeline, id, at_us), why, comparisons };
 }
 
-test("the caption and Why? call each read what the second judge calls it", () => {
-  const counts = { stale: 0, backward: 0, fresh: 0, undecided: 0 };
+function readProblems({ changes, reads }) {
   const problems = [];
-  for (const line of RUNS) {
-    const { seed, changes, reads } = JSON.parse(line);
-    const timeline = new Timeline();
-    timeline.append(changes);
-    for (const [id, judged] of Object.entries(reads)) {
-      const { caption, heading, why, comparisons } = textsAbout(timeline, id);
-      const kind = judged ?? kindIn(heading);
-      const everything = [caption, heading, why, ...comparisons].join(" ");
-      const blamesTheRead = /The read missed|it’s lost|expired before/.test([why, ...comparisons].join(" "));
-      const isRight = kindIn(caption) === kind && kindIn(heading) === kind && blamesTheRead === (kind !== "fresh");
-      const hasGap = /undefined|null|NaN|[{}]|from \.|[:,] ,/.test(everything);
-      if (!isRight || hasGap) problems.push({ seed, id, judged, caption, heading, why, comparisons });
-      counts[judged ?? "undecided"] += 1;
-    }
+  const timeline = new Timeline();
+  timeline.append(changes);
+  for (const [id, judged] of Object.entries(reads)) {
+    const { caption, heading, why, comparisons } = textsAbout(timeline, id);
+    const kind = judged ?? kindIn(heading);
+    const everything = [caption, heading, why, ...comparisons].join(" ");
+    const blamesTheRead = /The read missed|it’s lost|expired before/.test([why, ...comparisons].join(" "));
+    const isRight = kindIn(caption) === kind && kindIn(heading) === kind && blamesTheRead === (kind !== "fresh");
+    const hasGap = /undefined|null|NaN|[{}]|from \.|[:,] ,/.test(everything);
+    if (!isRight || hasGap) problems.push(JSON.stringify({ id, judged, caption, heading, why, comparisons }));
+    counts[judged ?? "undecided"] += 1;
   }
-  console.log(`Checked ${RUNS.length} runs: ${JSON.stringify(counts)}`);
-  assert.deepEqual(problems.slice(0, 10), []);
+  return problems;
+}
+
+if (!process.env.READ_SEEDS) await testScripts("reads", readProblems);
+
+test("the caption and Why? call each read what the second judge calls it", async () => {
+  await judgeRandomRuns("reads", process.env.READ_SEEDS ?? "0 20", readProblems);
+  console.log(`Checked ${JSON.stringify(counts)}`);
   assert.ok(counts.stale > 0 && counts.fresh > 0);
 });

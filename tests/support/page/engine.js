@@ -14,7 +14,10 @@ function start() {
   return { input: child.stdin, output: child.stdout, lines: createInterface(child.stdout)[Symbol.asyncIterator]() };
 }
 
-/** Throws an error if the engine refuses. @param {"link" | "changes" | "protocols"} question @param {object} [details] */
+/**
+ * Throws an error if the engine refuses.
+ * @param {"link" | "changes" | "protocols" | "judged"} question @param {object} [details]
+ */
 export async function ask(question, details = {}) {
   python ??= start();
   python.input.write(`${JSON.stringify([question, details])}\n`);

@@ -1,32 +1,31 @@
-"""Print random runs with gossip as JSON lines, for tests/page/draw/gossip_property.test.js.
+"""Runs with gossip, for tests/page/draw/gossip_property.test.js.
 
-The arguments are the first seed and the number of runs. Next to the changes, which are the page's only input, a run
-has what really happened. That comes from inside the engine: from the bodies of messages, the handlers, and the disks.
+Next to the changes, which are the page's only input, a run has what really happened. That comes from inside the engine:
+from the bodies of messages, the handlers, and the disks.
 Its times are the indexes of *steps*. A step is a command, or all events of one microsecond.
 """
 
 import random
-import sys
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from functools import partialmethod
+from operator import itemgetter
 from typing import Any
 from unittest.mock import patch
-
-import msgspec
 
 from engine.cluster import Node
 from engine.cluster.cluster import Cluster
 from engine.kernel.network import Envelope, Network
 from engine.model import commands
 from engine.model.datatypes import as_shown
-from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario
-from engine.model.units import MS
+from engine.model.units import MS, Us
 from engine.model.values import Siblings
 from engine.protocols.quorum.anti_entropy import AntiEntropy
 from engine.protocols.quorum.merge import lacks, merge_all
 from engine.simulation import Simulation
+from tests.support.observed_run import ObservedRun
+from tests.support.scripts import NO_PROMISE
 
 KEY = "x"
 ROUNDS = 5
@@ -101,6 +100,12 @@ class Witness:
                 "mode": cluster.settings.gossip_mode,
             }
         )
+
+    def run_until(self, until_us: Us) -> None:
+        while (self.sim.next_event_us or until_us + 1) <= until_us:
+            self.sim.step()
+            self.end_step()
+        self.sim.run_until(until_us)
 
     def described_states(self) -> list[dict[str, Any]]:
         return [
@@ -202,11 +207,15 @@ def _call(owner: object, spy: Method, original: Method, *arguments: object, **na
 
 
 class Player:
-    """Play rounds of gossip, with trouble before them and in their middle."""
+    """Play rounds of gossip, with trouble before them and in their middle.
 
-    def __init__(self, seed: int, witness: Witness) -> None:
+    Attributes:
+        middles_us: A moment in the middle of each round.
+    """
+
+    def __init__(self, seed: int) -> None:
         self.rng = rng = random.Random(f"gossip {seed}")
-        self.witness = witness
+        self.middles_us: list[Us] = []
         nodes = rng.choice((10, 12, 16)) if seed % 5 == 3 else rng.choice((2, 3, 3, 4, 5, 5, 5, 7, 9))
         self.settings: dict[str, Any] = {
             "strategy": rng.choice(("client", "client", "client", "coordinator")),
@@ -226,8 +235,10 @@ class Player:
         self.every_us = 30 * MS if rng.random() < 0.15 else 0
         settings = commands.Configure(**self.settings)
         scenario = Scenario(name="gossip", title="Gossip", claim="It spreads.", nodes=nodes, settings=settings)
-        self.sim = witness.sim = Simulation(scenario, seed)
-        witness.end_step()
+        self.run = ObservedRun(NO_PROMISE, scenario, seed)
+        self.do = self.run.do
+        self.sim = self.run.sim
+        self.cluster = self.sim._cluster
 
     def play(self) -> None:
         rng = self.rng
@@ -253,29 +264,23 @@ class Player:
                 self.wait(rng.randrange(5))
                 rng.choice((self.disturb, self.disturb, self.meddle))()
             self.wait(rng.randrange(1, 9))
-            self.witness.steps[-1]["snapshot"] = self.sim.snapshot()
+            self.middles_us.append(self.sim.now_us)
             self.wait()
-
-    def do(self, command: commands.Command) -> None:
-        with suppress(Refused):
-            self.sim.apply(command)
-            self.witness.end_step(command)
 
     def wait(self, steps: int = 999) -> None:
         until_us = self.sim.now_us + (40 if self.every_us else 120) * MS
         for _ in range(steps):
-            if (self.sim.next_event_us or until_us + 1) > until_us:
-                self.sim.run_until(until_us)
+            next_us = self.sim.next_event_us or until_us + 1
+            self.run.wait(min(next_us, until_us) - self.sim.now_us)
+            if next_us > until_us:
                 return
-            self.sim.step()
-            self.witness.end_step()
 
     def node(self) -> str:
-        return self.rng.choice(list(self.witness.cluster.nodes))
+        return self.rng.choice(list(self.cluster.nodes))
 
     def write(self, key: str, w: int = 1) -> None:
         client = self.rng.choice("AB")
-        value = f"a{len(self.witness.steps)}"
+        value = f"a{len(self.run.log)}"
         item = self.rng.choice(("fig", "kiwi"))
         usual, rare = {
             "register": (commands.Write(client, key, value, w=w), commands.Delete(client, key)),
@@ -286,15 +291,17 @@ class Player:
 
     def disturb(self) -> None:
         rng = self.rng
-        now = self.witness.steps[-1]
-        nodes = tuple(rng.sample(list(now["stored"]), len(now["stored"])))
+        members = self.cluster.nodes
+        down = [name for name in members if not members[name].up]
+        frozen = [name for name in members if members[name].frozen]
+        nodes = tuple(rng.sample(list(members), len(members)))
         node = nodes[0]
         side = rng.randrange(1, len(nodes))
         faults: dict[str, Any] = rng.choice(({"loss": 0.5}, {"duplicate": 0.3}, {"cut": True}, {"reorder": 0.5}))
         choices: list[list[commands.Command]] = [
             *[[commands.Crash(node)], [commands.Freeze(node)], [commands.Heal()]] * 2,
-            *[[commands.Restart(name)] for name in now["down"] * 4],
-            *[[commands.Thaw(name)] for name in now["frozen"] * 6 if not self.may_repeat_itself(name)],
+            *[[commands.Restart(name)] for name in down * 4],
+            *[[commands.Thaw(name)] for name in frozen * 6 if not self.may_repeat_itself(name)],
             [commands.RestartAll()],
             [commands.Wipe(node)],
             [commands.Partition((nodes[:side], nodes[side:]))],
@@ -310,13 +317,13 @@ class Player:
 
     def may_repeat_itself(self, node: str) -> bool:
         """Return True if changes couldn't tell a thawing node's second answer from a link's copy of its first one."""
-        cluster = self.witness.cluster
+        cluster = self.cluster
         senders = [source for source, _ in cluster.nodes[node].waiting_messages()]
         links = cluster.network.links.faults.values()
         return any(link.source == node and link.duplicate and senders.count(link.target) > 1 for link in links)
 
     def meddle(self) -> None:
-        network = self.witness.cluster.network
+        network = self.cluster.network
         names = [envelope.id for envelope in network.envelopes()]
         held = [name for name in names if network.is_held(name)]
         if not names or self.rng.random() < 0.15:
@@ -327,21 +334,32 @@ class Player:
             self.do(command(self.rng.choice(held or names)))
 
 
-def describe(seed: int) -> dict[str, object]:
+def random_run(seed: int) -> tuple[ObservedRun, dict[str, Any]]:
+    player = Player(seed)
+    player.play()
+    return player.run, {"join_us": player.middles_us[seed % (ROUNDS - 1)], "forgets": seed % 11 >= 6}
+
+
+def describe(run: ObservedRun, join_us: Us | None = None, *, forgets: bool = False) -> dict[str, object]:
+    """Repeat a run with a witness. A page joins it at ``join_us``, or ``forgets`` what came before that moment."""
     witness = Witness()
+    join = None
+    entries = [*run.log, *([] if join_us is None else [(join_us, None)])]
     with witness.watching():
-        player = Player(seed, witness)
-        player.play()
+        witness.sim = Simulation(run.scenario, run.sim.seed)
+        witness.end_step()
+        for at_us, command in sorted(entries, key=itemgetter(0)):
+            witness.run_until(at_us)
+            if command:
+                witness.sim.apply(command)
+                witness.end_step(command)
+            else:
+                join = {"step": len(witness.steps) - 1, "snapshot": None if forgets else witness.sim.snapshot()}
+        witness.run_until(run.sim.now_us)
     return {
-        "seed": seed,
-        "settings": player.settings | {"every_us": player.every_us, "keys": len(player.keys) + 1},
+        "settings": {"strategy": run.settings.strategy, "every_us": run.settings.gossip_every_us},
         "steps": witness.steps,
         "states": witness.described_states(),
         "messages": witness.messages,
+        "join": join,
     }
-
-
-if __name__ == "__main__":
-    first, count = map(int, sys.argv[1:])
-    for run in map(describe, range(first, first + count)):
-        sys.stdout.buffer.write(msgspec.json.encode(run) + b"\n")

@@ -1,18 +1,15 @@
-"""Print a learner's random runs as JSON lines, with what the second judge says about each read.
+"""A learner's runs, with what the second judge says about each read, for reads_property.test.js."""
 
-The arguments are the first seed and the number of runs.
-"""
-
-import sys
-
-import msgspec
+from typing import Any
 
 from tests.engine.properties.card import checked, kinds_of_reads
 from tests.support.learner_runs import learner_run
+from tests.support.observed_run import ObservedRun
 
-if __name__ == "__main__":
-    first, count = map(int, sys.argv[1:])
-    for seed in range(first, first + count):
-        run = learner_run(seed)
-        line = {"seed": seed, "changes": checked(run.changes), "reads": kinds_of_reads(run)}
-        sys.stdout.buffer.write(msgspec.json.encode(line) + b"\n")
+
+def random_run(seed: int) -> tuple[ObservedRun, dict[str, Any]]:
+    return learner_run(seed), {}
+
+
+def describe(run: ObservedRun) -> dict[str, object]:
+    return {"changes": checked(run.changes), "reads": kinds_of_reads(run)}

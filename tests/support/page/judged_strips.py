@@ -1,17 +1,20 @@
-"""Print random runs with traffic as JSON lines, for tests/page/draw/strip_property.test.js.
+"""Runs with traffic, with the problems that the second judge finds in them, for strip_property.test.js."""
 
-The arguments are the first seed and the number of runs. ``problems`` are those that the second judge has found.
-"""
+from typing import Any
 
-import sys
-
-import msgspec
-
+from engine.model.commands import Configure
 from tests.engine.properties.strip import compare
+from tests.support.observed_run import ObservedRun
+from tests.support.traffic_runs import TrafficRun
 
-if __name__ == "__main__":
-    first, count = map(int, sys.argv[1:])
-    for seed in range(first, first + count):
-        counts, problems, replay = compare(seed)
-        run = {"seed": seed, "counts": counts, "problems": problems, "clusters": replay.changes}
-        sys.stdout.buffer.write(msgspec.json.encode(run | {"keyframes": [*replay.keyframes.items()]}) + b"\n")
+
+def random_run(seed: int) -> tuple[ObservedRun, dict[str, Any]]:
+    run = TrafficRun(seed)
+    return run, {"compared": run.compared, "size": seed}
+
+
+def describe(run: ObservedRun, compared: Configure | None = None, size: int = 0) -> dict[str, object]:
+    """``compared`` has the settings of a second cluster. ``size`` is the number of the first drawing's size."""
+    counts, problems, replay = compare(run, compared)
+    keyframes = list(replay.keyframes.items())
+    return {"counts": counts, "problems": problems, "clusters": replay.changes, "keyframes": keyframes, "size": size}

@@ -1,13 +1,9 @@
-"""Print runs as JSON lines, for tests/page/rooms/caption_property.test.js.
-
-The arguments are the first seed and the number of random runs, or ``once_wrong`` for the scripts in that module.
-"""
+"""Runs for the checks of captions (caption_checks.js)."""
 
 import random
-import sys
-from collections.abc import Iterator
+from itertools import pairwise
+from typing import Any
 
-import msgspec
 from msgspec import structs
 
 from engine.checks.linearizability.monitor import LiveVerdict
@@ -17,8 +13,8 @@ from engine.model.changes import ClusterState, MessageState
 from engine.model.guarantees import LOST_DISKS, Rule
 from engine.model.settings import ROUNDS_MAX
 from engine.model.units import MS
-from tests.engine.cassandra.contention import random_run
-from tests.support.page.once_wrong import ONCE_WRONG
+from tests.engine.cassandra.contention import contended_run
+from tests.support.observed_run import ObservedRun
 from tests.support.random_runs import SETTINGS, Run
 
 # It needs nothing, so the runs have all settings, and everything that can go wrong with them.
@@ -37,17 +33,12 @@ def _is_comparing_trees(run: Run) -> bool:
     return any(message.type.startswith("merkle") and message.fate == "in_flight" for message in messages)
 
 
-def describe(seed: int) -> dict[str, object]:
+def random_run(seed: int) -> tuple[ObservedRun, dict[str, Any]]:
     """Return a hectic run, in which a learner then takes some actions, and waits for the end of each."""
     mode = MODES[seed % len(MODES)]
     is_merged = seed % MERGED_EVERY == MERGED_EVERY - 1
     if seed % 9 == 1 and not is_merged:
-        return {
-            "seed": seed,
-            "mode": "plain" if mode == "selects_older" else mode,
-            "changes": LiveReadReports().watch(random_run(seed)),
-            "actions": [],
-        }
+        return contended_run(seed), {"mode": "plain" if mode == "selects_older" else mode}
     rule = WITH_LEVELS if seed % 3 == 2 else ANYTHING
     merge = ("crdt", "siblings", "timestamps", "lww")[seed // 2 % 4]
     fixed = {"datatype": ("counter", "set")[seed % 2], "merge": merge} if is_merged else None
@@ -57,9 +48,9 @@ def describe(seed: int) -> dict[str, object]:
     run.do(*(commands.Slow(node, 1) for node in run.nodes), 200 * MS)
     extras = random.Random(f"sessions {seed}")
     run.do(commands.Configure(session=extras.choice(("none", "sticky", "version")), confirmed_reads=seed % 2 == 1), MS)
-    actions = []
+    hectic_commands = len(run.log)
     for i in range(ACTIONS):
-        client, began_us, before = rng.choice(run.clients), run.sim.now_us, len(run.log)
+        client, before = rng.choice(run.clients), len(run.log)
         groups = tuple(run.nodes)[:1], tuple(run.nodes)[1:]
         cluster = next(change.fields for change in reversed(run.changes) if isinstance(change.fields, ClusterState))
         if places := [datacenter for datacenter in cluster.datacenters if 0 < len(datacenter.nodes) < len(run.nodes)]:
@@ -81,33 +72,24 @@ def describe(seed: int) -> dict[str, object]:
         # If no node could ask another one, the page says so, and sends no command.
         can_ask = any(node.status == "up" and node.role != "leader" for node in run.nodes.values())
         if can_ask or not isinstance(command, commands.Gossip):
+            run.do(command)
+        if len(run.log) > before:
             # Each of up to three attempts waits longer if there's a distance.
-            run.do(command, 100 * MS + 3 * (1 + ROUNDS_MAX) * run.settings.crossing_us())
+            run.wait(100 * MS + 3 * (1 + ROUNDS_MAX) * run.settings.crossing_us())
             # Over slow links, comparing Merkle trees takes longer.
             while _is_comparing_trees(run):
                 run.wait(100 * MS)
-        if len(run.log) > before:
-            actions.append({"from_us": began_us, "to_us": run.sim.now_us, "command": command})
+    return run, {"mode": mode, "actions": len(run.log) - hectic_commands}
+
+
+def describe(run: ObservedRun, mode: str = "plain", actions: int = 0) -> dict[str, object]:
+    """``actions`` says how many of the last commands are a learner's. Each must end with its own sentence."""
+    moments = [*run.log[len(run.log) - actions :], (run.sim.now_us, None)]
     return {
-        "seed": seed,
         "mode": mode,
         "changes": LiveReadReports().watch(LiveVerdict().watch(run.changes)),
-        "actions": actions,
+        "actions": [
+            {"from_us": from_us, "to_us": to_us, "command": command}
+            for (from_us, command), (to_us, _) in pairwise(moments)
+        ],
     }
-
-
-def describe_scripts() -> Iterator[dict[str, object]]:
-    for name, script in ONCE_WRONG.items():
-        changes = LiveReadReports().watch(LiveVerdict().watch(script.play(ANYTHING).changes))
-        for mode in sorted(set(MODES)):
-            yield {"seed": name, "mode": mode, "changes": changes, "actions": []}
-
-
-if __name__ == "__main__":
-    if sys.argv[1] == "once_wrong":
-        runs = describe_scripts()
-    else:
-        first, count = map(int, sys.argv[1:])
-        runs = map(describe, range(first, first + count))
-    for run in runs:
-        sys.stdout.buffer.write(msgspec.json.encode(run) + b"\n")

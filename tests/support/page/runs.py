@@ -37,7 +37,14 @@ def changes(**run: Any) -> tuple[list[Change], list[Change]]:
     return first, compared
 
 
-ANSWERS = {"link": link, "changes": changes, "protocols": described_protocols}
+def judged(function: str, **arguments: Any) -> object:
+    # Most tests don't need the generators of random runs, which take a while to load.
+    from tests.support.page import judged_runs
+
+    return getattr(judged_runs, function)(**arguments)
+
+
+ANSWERS = {"link": link, "changes": changes, "protocols": described_protocols, "judged": judged}
 
 if __name__ == "__main__":
     for line in sys.stdin:
