@@ -63,7 +63,7 @@ OLDER = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.release("tools")
 def test_newer_features_are_found_and_older_ones_are_not(tmp_path: Path) -> None:
     newer = {"static/js/new.js": NEWER_SCRIPTS, "static/css/new.css": NEWER_STYLES, "templates/new.html": NEWER_MARKUP}
     for name, text in (OLDER | {name: "\n".join(lines) for name, lines in newer.items()}).items():

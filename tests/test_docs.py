@@ -102,6 +102,7 @@ def test_the_help_lists_every_target_and_the_docs_name_only_these() -> None:
             assert target in {*targets, "help"} and name in (*benchmarks, ""), f"{page.name}: make {target} {name}"
 
 
+@pytest.mark.release("tools")
 def test_the_workflows_are_valid_and_test_the_oldest_and_the_newest_python() -> None:
     file = ROOT / ".github" / "workflows" / "tests.yml"
     command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", "vendor.github-workflows"]

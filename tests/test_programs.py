@@ -29,7 +29,7 @@ def test_the_settings(): assert not {"DATABASE_URL", "QUORUMSCOPE_DATA"} & set(o
 """
 
 
-@pytest.mark.slow
+@pytest.mark.release("tools")
 @pytest.mark.parametrize(("ci", "status"), [("", 0), ("true", 1)])
 def test_missing_programs_are_reported_last_and_fail_only_in_ci(tmp_path: Path, ci: str, status: int) -> None:
     # A browser that lacks a library is there, but doesn't start.

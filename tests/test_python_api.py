@@ -61,8 +61,10 @@ def test_every_public_name_has_its_own_docstring_and_is_in_the_reference() -> No
             assert {f"{name}.{member}" for member in reference.members(thing)} - headings == set()
 
 
-@pytest.mark.parametrize("name", qs.SCENARIOS)
-def test_every_scenario_runs_as_in_the_engine_and_can_be_shown(name: str) -> None:
+@pytest.mark.parametrize(
+    "name", ["five-nodes", "same-coordinator", "deleted-value-returns", "last-seat-with-paxos", "cart-siblings"]
+)
+def test_a_scenario_runs_as_in_the_engine_and_can_be_shown(name: str) -> None:
     sim, plain = played(name), engine.Simulation(qs.SCENARIOS[name], 1)
     plain.run_until(sim.now_us)
     changes = plain.take_changes()

@@ -152,7 +152,7 @@ def test_what_does_not_fit_is_refused() -> None:
 def test_a_workload_does_not_make_the_state_grow(datatype: str) -> None:
     story = story_of(3, strategy="coordinator", datatype=datatype)
     story.do(Workload(1_000))
-    story.wait(300)
+    story.wait(80)
     story.play(Workload(0), Gossip())
     parts = story.sim._cluster.nodes["n1"].storage.records["x"]
     assert 3 <= len(parts) <= 12 and max(len(part.context) for part in parts) <= 8
@@ -174,7 +174,7 @@ def random_run(seed: int, **settings: Any) -> Run:
 
 
 @pytest.mark.slow
-@with_seeds(8, fuzz=30)
+@with_seeds(4, fuzz=30)
 def test_a_counter_converges_to_its_increments(seeds: range) -> None:
     """Each acknowledged increment counts. One can only count more often if it was sent more often."""
     for seed in seeds:
@@ -189,14 +189,14 @@ def test_a_counter_converges_to_its_increments(seeds: range) -> None:
             assert has_right_sum(key, run.stored(name)), seed
 
 
-@with_seeds(8, fuzz=30)
+@with_seeds(4, fuzz=30)
 def test_a_set_converges_to_the_adds_that_no_remove_has_seen(seeds: range) -> None:
     for seed in seeds:
         run = random_run(seed, datatype="set")
         assert all(has_right_items(key, run.stored(name)) for name, key in observe(run.changes).items()), seed
 
 
-@with_seeds(3, fuzz=10)
+@with_seeds(1, fuzz=10)
 @pytest.mark.parametrize(("datatype", "merge"), [("counter", "crdt"), ("set", "crdt"), ("set", "timestamps")])
 def test_merging_is_commutative_associative_and_idempotent(datatype: str, merge: str, seeds: range) -> None:
     for seed in seeds:

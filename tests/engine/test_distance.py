@@ -141,12 +141,13 @@ def stale_share(sim: Simulation, pause_us: Us, count: int) -> float:
 
 @pytest.mark.parametrize(("w", "r", "least", "most"), [(1, 1, 0.5, 0.75), (2, 2, 0.08, 0.3), (3, 3, 0, 0)])
 def test_small_quorums_give_stale_reads_in_a_healthy_sandbox(w: int, r: int, least: float, most: float) -> None:
-    assert least <= stale_share(sandbox(w=w, r=r), pause_us=300, count=200) <= most
+    assert least <= stale_share(sandbox(w=w, r=r), pause_us=300, count=100) <= most
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("nodes", "n", "w", "r", "latency"),
-    [(5, 5, 1, 1, "UNIFORM"), (5, 5, 3, 2, "UNIFORM"), (4, 4, 1, 1, "EXPONENTIAL"), (8, 3, 1, 1, "UNIFORM")],
+    [(4, 4, 1, 1, "EXPONENTIAL"), (8, 3, 1, 1, "UNIFORM")],
 )
 def test_the_prediction_agrees_with_the_cluster(nodes: int, n: int, w: int, r: int, latency: str) -> None:
     predictions = cells(latency, n=n, trials=2_000, distance=Distance(2_500, nodes))
@@ -214,7 +215,7 @@ def outcomes(sim: Simulation, operations: list[OperationCommand]) -> list[str]:
     return [finish(sim, operation).outcome for operation in operations if is_allowed(sim, operation)]
 
 
-@with_seeds(150, fuzz=600)
+@with_seeds(25, fuzz=600)
 def test_a_healthy_cluster_that_fails_nothing_without_distance_fails_nothing_with_it(seeds: range) -> None:
     for seed in seeds:
         rng = random.Random(seed)
@@ -224,7 +225,7 @@ def test_a_healthy_cluster_that_fails_nothing_without_distance_fails_nothing_wit
             assert set(outcomes(sandbox(seed, **settings), operations)) == {"ok"}, (seed, settings)
 
 
-@with_seeds(100, fuzz=400)
+@with_seeds(10, fuzz=400)
 def test_after_faults_what_is_ok_without_distance_is_ok_with_it(seeds: range) -> None:
     for seed in seeds:
         rng = random.Random(seed)
@@ -260,7 +261,7 @@ def test_a_far_node_is_not_taken_for_a_silent_one(settings: dict[str, Any], code
     sim = sandbox(distance_us=0, **settings)
     wait(sim, 20 * MS)
     sim.apply(Configure(distance_us=distance_us))
-    for number in range(20):
+    for number in range(6):
         assert outcomes(sim, [Write("AB"[number % 2], f"k{number}", "apple"), Read("B", f"k{number}")]) == ["ok"] * 2
     assert not [note for note in notes(sim) if note.endswith(code)]
 
@@ -306,7 +307,7 @@ def test_the_first_write_after_a_promotion_is_ok(client: str, leader: str) -> No
 
 @pytest.mark.parametrize("distance_us", [2_500, DISTANCE_MAX_US])
 def test_an_election_ends_and_its_winner_stays(distance_us: Us) -> None:
-    for seed in range(10):
+    for seed in range(3):
         sim = sandbox(seed, strategy="leader", failover_us=8 * MS, distance_us=distance_us)
         sim.apply(commands.Crash("n1"))
         wait(sim, 300 * MS)

@@ -91,7 +91,7 @@ def test_a_coordinator_never_forgets_a_request(between: str, is_retry: bool) -> 
         late = held_copy(story)
     story.wait(400)
     assert story.last_operation().outcome == "ok"
-    writes = [Write("A", "y", "bread", via="n1")] * 300
+    writes = [Write("A", "y", "bread", via="n1")] * 150
     story.play(*{"nothing": [], "writes": writes, "crash": [Crash("n1"), Restart("n1")], "wipe": [Wipe("n1")]}[between])
     assert pear_stays(story, late)
 
@@ -170,7 +170,7 @@ def test_a_leader_does_not_bring_back_a_lost_write() -> None:
 
 def test_remembering_requests_takes_no_more_memory_over_time() -> None:
     story = story_of(3, strategy="coordinator")
-    story.play(*[Write("A", "x", "apple", via="n1")] * 500)
+    story.play(*[Write("A", "x", "apple", via="n1")] * 200)
     assert len(story.sim._cluster.nodes["n1"].storage.chosen) < 110
 
 

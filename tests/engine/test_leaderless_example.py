@@ -59,7 +59,7 @@ def random_run(strategy: str, seed: int) -> list[object]:
     return [(change.at_us, change.id, structs.asdict(change.fields) | ignored) for change in changes]
 
 
-@each_seed(30, fuzz=200)
+@each_seed(10, fuzz=200)
 def test_the_same_messages_records_and_outcomes(seed: int) -> None:
     assert random_run("leaderless", seed) == random_run("coordinator", seed)
 

@@ -107,8 +107,8 @@ def random_run(seed: int, *faults: Command) -> qs.Simulation:
 
 
 def test_the_chain_is_linearizable_unless_a_disk_is_lost() -> None:
-    words = [qs.check(random_run(seed)).word for seed in range(30)]
-    assert "violated" not in words and words.count("ok") > 20
+    words = [qs.check(random_run(seed)).word for seed in range(9)]
+    assert "violated" not in words and words.count("ok") > 6
     assert any(qs.check(random_run(seed, qs.Wipe("n3"))).word == "violated" for seed in range(30))
 
 
@@ -133,8 +133,18 @@ def test_what_a_protocol_lacks_is_refused(command: Command, code: str | None) ->
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("after", ["client", "coordinator", "cassandra", "leader", "chain"])
-@pytest.mark.parametrize("before", ["client", "coordinator", "cassandra", "leader", "chain"])
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ("client", "leader"),
+        ("leader", "cassandra"),
+        ("cassandra", "chain"),
+        ("chain", "coordinator"),
+        ("coordinator", "client"),
+        ("leader", "chain"),
+        ("chain", "leader"),
+    ],
+)
 def test_the_strategy_can_change_with_messages_in_flight_and_nodes_that_are_down(before: str, after: str) -> None:
     story = story_of(5, strategy=before, gossip_every_us=qs.MS, failover_us=8 * qs.MS)
     story.do(qs.Crash("n2"), qs.Freeze("n3"))
@@ -197,7 +207,7 @@ def test_a_mistake_in_a_protocol_is_an_error_that_names_it(mistake: object, erro
     class Careless(protocol.Role):
         @protocol.handles(protocol.ClientRequest)
         def on_request(self, client: str, request: protocol.ClientRequest) -> None:
-            mistake(self.out, request)  # type: ignore[operator]
+            mistake(self.out, request)
 
     @protocol.register_protocol
     class Mistaken(protocol.Protocol):

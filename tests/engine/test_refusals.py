@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from msgspec import structs
@@ -14,7 +15,6 @@ from engine.model.commands import COMMANDS, Command
 from engine.model.datacenters import Datacenter, lay_out
 from engine.model.datatypes import ITEMS_MAX
 from engine.model.settings import CLIENTS_MAX, NODES_MAX
-from engine.model.traffic import BEATS_MAX
 from tests.support import ROOT
 from tests.support.catalog import documented_refusals, refusal_codes
 from tests.support.engine import Story, story_of
@@ -23,6 +23,8 @@ from tests.support.recorded import assert_recorded
 
 WRITE = qs.Write("A", "x", "apple")
 NODES = ("n1", "n2", "n3", "n4", "n99")
+# The real limit takes seconds to reach.
+BEATS_MAX = 10
 
 
 def after(*steps: Command | int, nodes: int = 3, **settings: Any) -> Story:
@@ -66,7 +68,6 @@ def clusters() -> Iterator[Story]:
     yield after(*[WRITE] * PENDING_MAX)
     yield after(*[qs.AddClient()] * (CLIENTS_MAX - 2), nodes=NODES_MAX)
     yield after(*(qs.AddItem("A", "x", f"item {number}") for number in range(ITEMS_MAX)), datatype="set")
-    # Its only node is down, so that its beats are cheap.
     yield after(qs.Crash("n1"), qs.Traffic("steady"), 8 * BEATS_MAX, nodes=1)
     crowded = after(WRITE)
     network = crowded.sim._cluster.network
@@ -107,20 +108,23 @@ def other_commands() -> Iterator[Command]:
 
 
 @pytest.fixture(scope="module")
-def refusals() -> dict[type, set[str | None]]:
-    """The codes that each command gets in any of the clusters."""
-    codes: dict[type, set[str | None]] = {kind: set() for kind in COMMANDS}
-    with chain_replication():
+def refusals() -> list[tuple[type, Refused]]:
+    """How any of the clusters refuses any command."""
+    found = []
+    with chain_replication(), patch("engine.cluster.traffic.BEATS_MAX", BEATS_MAX):
         for story in clusters():
             for command in (*operations(), *other_commands()):
-                codes[type(command)].add(story.refusal(command))
-    return codes
+                try:
+                    story.sim.check(command)
+                except Refused as refused:
+                    found.append((type(command), refused))
+    return found
 
 
 @pytest.mark.parametrize("command", COMMANDS)
-def test_a_command_lists_the_refusals_that_occur(command: type, refusals: dict[type, set[str | None]]) -> None:
-    assert refusals[command], "Add the command to this file."
-    assert documented_refusals(command) == refusals[command] - {None, "invalid"}
+def test_a_command_lists_the_refusals_that_occur(command: type, refusals: list[tuple[type, Refused]]) -> None:
+    assert command in map(type, (*operations(), *other_commands())), "Add the command to this file."
+    assert documented_refusals(command) == {refused.code for kind, refused in refusals if kind is command} - {"invalid"}
 
 
 def test_some_command_lists_each_code_of_the_engine() -> None:
@@ -128,13 +132,8 @@ def test_some_command_lists_each_code_of_the_engine() -> None:
     assert refusal_codes((ROOT / "engine").rglob("*.py")) - documented == {"invalid", "time_runs_forward", "too_long"}
 
 
-def test_a_refusal_names_its_field_and_its_facts() -> None:
-    lines = set()
-    with chain_replication():
-        for story in clusters():
-            for command in (*operations(), *other_commands()):
-                try:
-                    story.sim.check(command)
-                except Refused as refused:
-                    lines.add(f"{refused.code} of {type(command).__name__}.{refused.field}: {sorted(refused.facts)}")
+def test_a_refusal_names_its_field_and_its_facts(refusals: list[tuple[type, Refused]]) -> None:
+    lines = {
+        f"{refused.code} of {kind.__name__}.{refused.field}: {sorted(refused.facts)}" for kind, refused in refusals
+    }
     assert_recorded(__file__, "fields", "\n".join(sorted(lines)))

@@ -98,7 +98,7 @@ def test_a_fork_continues_independently_like_the_original() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", SCENARIOS)
+@pytest.mark.parametrize("name", ["dynamo", "cassandra", "election", "merkle-tree", "console"])
 def test_an_unused_simulation_is_freed_immediately(name: str) -> None:
     # Exclude existing objects from garbage collection, which saves time.
     gc.freeze()

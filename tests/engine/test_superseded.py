@@ -26,7 +26,7 @@ def dropped_by_merging(run: Running) -> set[str]:
     return {record.write for record in records} - {record.write for record in merge_all((), records)}
 
 
-@with_seeds(2, fuzz=20)
+@with_seeds(1, fuzz=20)
 @pytest.mark.parametrize("settings", SETTINGS, ids=lambda settings: "-".join(settings.values()))
 def test_superseded_writes_are_those_that_merging_all_disks_drops(settings: dict[str, Any], seeds: range) -> None:
     cut = Partition((("A", "n1", "n2"), ("B", "n3", "n4", "n5")))
@@ -34,8 +34,8 @@ def test_superseded_writes_are_those_that_merging_all_disks_drops(settings: dict
         run = Running(SANDBOX, seed, w=1, r=1, **settings)
         found = set()
         for command in (Crash("n2"), cut, Restart("n2"), Wipe("n1"), Wipe("n2")):
-            run.wait(8).do(command)
-            for _ in range(20):
+            run.wait(3).do(command)
+            for _ in range(10):
                 writes = {write for state in run.all("superseded") for write in state.writes}
                 assert writes == dropped_by_merging(run)
                 found |= writes

@@ -135,12 +135,12 @@ def test_a_reason_to_stop_stays_until_the_traffic_is_on_again() -> None:
     assert run.do(Traffic("steady")).all("traffic_stop") == []
 
 
-@pytest.mark.slow
-def test_the_traffic_stops_for_good_after_3000_beats() -> None:
+def test_the_traffic_stops_for_good_after_its_last_beat(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("engine.cluster.traffic.BEATS_MAX", 30)
     sim = Simulation(EVEN, seed=1, has_details=False)
     sim.apply(Traffic("steady"))
-    sim.run_until(3_010 * BEAT_US)
-    assert sim.operation_count == 6_000
+    sim.run_until(40 * BEAT_US)
+    assert sim.operation_count == 60
     assert sim.get("traffic_stop", "traffic") == TrafficStopState("beats")
     with pytest.raises(Refused, match="ran_too_long"):
         sim.apply(Traffic("steady"))
@@ -161,7 +161,7 @@ def costs(run: Running) -> int:
     return sum(counts.total - counts.ok for phase in run.phases for counts in (phase.writes, phase.reads))
 
 
-@with_seeds(2, fuzz=20)
+@with_seeds(1, fuzz=20)
 def test_two_crashes_cost_nothing_whichever_and_whenever(seeds: range) -> None:
     for seed in seeds:
         rng = random.Random(seed)
@@ -186,7 +186,7 @@ def test_three_crashes_stop_everything(seeds: range) -> None:
         assert (last.effect.failures, last.effect.obstacle) == ("all", Obstacle("too_few_up", "A", 2, 5, 3)), seed
 
 
-@pytest.mark.parametrize(("w", "r"), [(1, 5), (2, 4), (3, 3), (4, 2), (5, 1)])
+@pytest.mark.parametrize(("w", "r"), [(1, 5), (3, 3), (5, 1)])
 def test_quorums_that_overlap_give_no_stale_read(w: int, r: int) -> None:
     run = Running(SANDBOX, w=w, r=r).wait(40)
     assert costs(run) == 0

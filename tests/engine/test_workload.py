@@ -28,7 +28,7 @@ def operations(changes: list[Change]) -> list[OperationState]:
 
 @pytest.mark.slow
 def test_operations_have_the_right_rate_and_exponential_gaps() -> None:
-    began = [operation.invoked_us for operation in operations(run(Workload(1000), us=4 * SECOND))]
+    began = [operation.invoked_us for operation in operations(run(Workload(1000), us=4 * SECOND, n=1, w=1, r=1))]
     gaps = [after - before for before, after in pairwise(began)]
     assert 3700 < len(began) < 4300
     assert 920 < mean(gaps) < 1080
@@ -38,7 +38,7 @@ def test_operations_have_the_right_rate_and_exponential_gaps() -> None:
 
 @pytest.mark.slow
 def test_clients_kinds_and_keys_are_random_and_values_are_numbered() -> None:
-    done = operations(run(Workload(1000, read_share=0.25, keys=4)))
+    done = operations(run(Workload(1000, read_share=0.25, keys=4), n=1, w=1, r=1))
     assert {operation.client for operation in done} == {"A", "B"}
     assert {operation.key for operation in done} == {"k1", "k2", "k3", "k4"}
     assert 0.2 < mean(operation.type == "read" for operation in done) < 0.3

@@ -51,7 +51,6 @@ def test_only_the_oldest_finished_operations_are_forgotten() -> None:
     assert crowded > OPERATIONS_KEPT, "there was always one to forget"
 
 
-@pytest.mark.slow
 def test_the_digest_ignores_a_built_in_protocols_setting_while_it_has_its_default() -> None:
     def digest(**own: int) -> str:
         journal = Journal(own_defaults={"batch": 1})

@@ -81,11 +81,11 @@ JOBS = {
     "orca": Job("what a screen reader says", ("orca",)),
     "libreoffice": Job("exported images in LibreOffice and librsvg", ("libreoffice", "librsvg")),
     "notebooks": Job("JupyterLab, slides, and PDFs", ("latex",)),
-    "stryker": Job("the tool that plants bugs in JavaScript"),
+    "tools": Job("our own tools, the workflows, and the Compose file"),
     "open-edx": Job("LTI, with the code of Open edX", ("open-edx", "services")),
     "postgresql": Job("the store and its backups on PostgreSQL", ("open-edx", "services")),
     "cassandra": Job("the written stories and the console on a real Cassandra", ("java",), is_serial=True),
-    "cassandra-stories": Job("500 new random stories on a real Cassandra", ("java",), is_serial=True),
+    "cassandra-stories": Job("four minutes of new random stories on a real Cassandra", ("java",), is_serial=True),
     "garage-swift": Job("the written stories on a real Garage and Swift"),
     # Installing and operating
     "install": Job("the first start, the wheel, and the locks"),

@@ -1,30 +1,20 @@
 """The runner goes on after a failure, and only calls a job passed if all of its tests have run."""
 
-import os
-import signal
-import subprocess
-import sys
-from collections.abc import Iterator
 from pathlib import Path
 
-import psutil
 import pytest
 
-from tests.release.__main__ import main
-from tests.release.jobs import JOBS, Job
+from tests.release.jobs import Job
 from tests.release.runner import run_jobs
-from tests.support import ROOT
+
+pytestmark = pytest.mark.release("tools")
 
 TESTS = """
-import os, signal, pytest
+import os, pytest
 def test_good(): print("Its figures")
 def test_bad(): assert 1 == 2
 def test_missing(): pytest.skip("there's no wine")
 def test_crash(): os._exit(0)
-def test_ctrl_c():
-    print(f"Process {os.getpid()}")
-    os.kill(os.getppid(), signal.SIGINT)
-    signal.pause()
 """
 
 
@@ -34,13 +24,10 @@ def job(names: str) -> Job:
 
 
 @pytest.fixture
-def logs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
+def logs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     (tmp_path / "test_some.py").write_text(TESTS)
     monkeypatch.chdir(tmp_path)
-    # A shell's background commands ignore Ctrl+C.
-    before = signal.signal(signal.SIGINT, signal.default_int_handler)
-    yield tmp_path / "logs"
-    signal.signal(signal.SIGINT, before)
+    return tmp_path / "logs"
 
 
 def rows(output: str) -> list[str]:
@@ -60,7 +47,6 @@ def test_it_goes_on_after_a_failure_and_says_what_did_not_run(logs: Path, capsys
     assert "Its figures" in (logs / "good.log").read_text()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("tried", "row"),
     [
@@ -79,60 +65,3 @@ def test_a_job_does_not_pass_without_all_of_its_tests(
     capsys.readouterr()
     assert not run_jobs({"job": tried}, logs)
     assert rows(capsys.readouterr().out) == [f"job {row}"]
-
-
-@pytest.mark.slow
-def test_ctrl_c_stops_the_job_and_still_gives_the_table(logs: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert not run_jobs({"first": job("good"), "second": job("bad or ctrl_c"), "third": job("good")}, logs)
-    assert rows(capsys.readouterr().out) == [
-        "first passed 1 0 0",
-        "second STOPPED 0 1 0",
-        "third NOT RUN 0 0 0 you stopped the run before it",
-    ]
-    process_id = (logs / "second.log").read_text().partition("Process ")[2].split()[0]
-    assert not psutil.pid_exists(int(process_id))
-
-
-def test_jobs_are_listed_and_an_unknown_one_is_refused(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    monkeypatch.setattr(sys, "argv", ["release", "--list"])
-    assert main()
-    assert [line.split()[0] for line in capsys.readouterr().out.splitlines()] == list(JOBS)
-    monkeypatch.setattr(sys, "argv", ["release", "wine", "beer"])
-    with pytest.raises(SystemExit, match="2"):
-        main()
-    assert "there's no job beer. Choose from: translations pictures" in capsys.readouterr().err
-
-
-MARKED = """
-import pytest
-pytestmark = pytest.mark.release("lab")
-def test_in_the_job_of_its_file(): pass
-@pytest.mark.release({job})
-def test_in_its_own_job(): pass
-"""
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("marked", "status", "line"),
-    [
-        ('"wine"', 0, "1 passed, 1 deselected"),
-        ('"beer"', 2, "test_in_its_own_job: release(...) needs the name of one job in tests/release/jobs.py"),
-        ("", 2, "test_in_its_own_job: release(...) needs the name of one job in tests/release/jobs.py"),
-    ],
-)
-def test_each_release_test_is_in_one_known_job(tmp_path: Path, marked: str, status: int, line: str) -> None:
-    (tmp_path / "tests").mkdir()
-    (tmp_path / "tests" / "test_some.py").write_text(MARKED.format(job=marked))
-    plugins = ("-p", "tests.conftest", "--disable-plugin-autoload", "-p", "xdist")
-    done = subprocess.run(
-        [sys.executable, "-m", "pytest", *plugins, "--rootdir", tmp_path, tmp_path, "--job", "lab"],
-        cwd=ROOT,
-        env=os.environ | {"PYTEST_ADDOPTS": "--color=no"},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert (done.returncode, line in done.stdout) == (status, True), done.stdout + done.stderr

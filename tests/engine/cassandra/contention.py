@@ -62,7 +62,7 @@ def contended_run(seed: int) -> ObservedRun:
     for step in range(rng.randint(6, 14)):
         client, node, record = rng.choice(clients), rng.choice(nodes), sim.get("record", f"{rng.choice(nodes)}/x")
         value = f"v{rng.choice((step, step, 0))}"
-        change = CompareAndSet(client, "x", value, record.value if record else None, node)  # type: ignore[union-attr]
+        change = CompareAndSet(client, "x", value, record.value if record else None, node)
         do(change if rng.random() < 0.75 else Read(client, "x", node, level="SERIAL"))
         advance(rng.choice((0, 1, 3, 6, 12, 12, 25)))
         if rng.random() < 3 * shares[Crash]:

@@ -52,4 +52,4 @@ class Ring(Story):
     def holders(self, value: str, key: str = "x") -> list[str]:
         """Return the nodes that store a value."""
         records = [change.fields for change in self.sim.snapshot() if change.kind == "record"]
-        return sorted(record.node for record in records if (record.key, record.value) == (key, value))  # type: ignore[union-attr]
+        return sorted(record.node for record in records if (record.key, record.value) == (key, value))

@@ -130,7 +130,7 @@ def test_a_speculative_retry_gets_around_a_replica_that_hangs(speculate_after_us
 def test_local_means_local_to_the_coordinator() -> None:
     ring = Ring([3, 3])
     near, far = (ring.run(Write("A", "x", "plum", via=via, level="LOCAL_QUORUM")) for via in ("n1", "n4"))
-    assert set(ring.coordination().counted) < {"n4", "n5", "n6"}  # type: ignore[arg-type]
+    assert set(ring.coordination().counted) < {"n4", "n5", "n6"}
     assert [(operation.responded_us or 0) - operation.invoked_us for operation in (near, far)] == [4 * MS, 10 * MS]
     ring.wait(10)
     assert len(ring.holders("plum")) == 6
@@ -182,4 +182,4 @@ def test_what_does_not_fit_is_refused() -> None:
     assert ring.refusal(Configure(datacenters=(datacenter,))) == "too_late"
     assert story_of(3).refusal(Read("A", "x", level="ONE")) == "unsupported"
     with pytest.raises(Refused):
-        ring.do(Read("A", "x", level="ANY"))  # type: ignore[arg-type]
+        ring.do(Read("A", "x", level="ANY"))

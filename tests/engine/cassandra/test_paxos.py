@@ -10,7 +10,6 @@ from engine.checks import Operation, from_changes, linearizable
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.guarantees import winner
 from engine.checks.linearizability.monitor import LiveVerdict
-from engine.checks.linearizability.register import OPERATIONS_MAX
 from engine.counterexamples import Claim, find
 from engine.model import commands
 from engine.model.changes import Change, MessageState, OperationState, RecordState, VerdictState, operations_in
@@ -60,7 +59,7 @@ def test_it_ends_as_in_cassandra(row: dict[str, Any]) -> None:
         _, value, _, expected = step["op"].split()
         command = CompareAndSet("A", "x", value, None if expected == "absent" else expected, via)
         ended = run_losing(ring, command, step.get("lost_to", {}))
-        assert {True: "applied", False: "not applied"}.get(ended.applied, ended.code) == step["result"]  # type: ignore[arg-type]
+        assert {True: "applied", False: "not applied"}.get(ended.applied, ended.code) == step["result"]
 
 
 def test_a_commit_at_any_waits_for_no_replica() -> None:
@@ -142,7 +141,7 @@ def test_with_quorums_alone_both_win(strategy: str) -> None:
     sim.run_until(50 * MS)
     sim.apply(CompareAndSet("A", "x", "again"))
     sim.run_until(100 * MS)
-    assert [sim.get("operation", f"op{number}").applied for number in (1, 2, 3)] == [True, True, False]  # type: ignore[union-attr]
+    assert [sim.get("operation", f"op{number}").applied for number in (1, 2, 3)] == [True, True, False]
     assert live_verdict(sim.take_changes()).code == "both_applied"
 
 
@@ -159,15 +158,16 @@ def test_the_search_finds_two_winners_unless_the_card_rules_them_out(settings: d
     ring = Ring([1, 2], **settings)
     space = Claim("one_winner", cluster := ring.state("cluster", "cluster")).space
     found = find(space, faults_max=1).counterexample
-    assert (winner(cluster).holds, found and found.verdict.code) == (holds, "both_applied" if holds == "no" else None)  # type: ignore[union-attr]
+    assert (winner(cluster).holds, found and found.verdict.code) == (holds, "both_applied" if holds == "no" else None)
 
 
-def test_the_live_check_gives_up_on_a_long_history() -> None:
+def test_the_live_check_gives_up_on_a_long_history(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("engine.checks.linearizability.register.OPERATIONS_MAX", 20)
     sim = story_of(1).sim
-    for number in range(OPERATIONS_MAX + 1):
+    for number in range(21):
         sim.apply(Write("A", "x", str(number)))
         sim.run_until(sim.now_us + 5 * MS)
-    sim.apply(CompareAndSet("A", "x", "plum", str(OPERATIONS_MAX)))
+    sim.apply(CompareAndSet("A", "x", "plum", "20"))
     sim.run_until(sim.now_us + 5 * MS)
     assert live_verdict(sim.take_changes()).code == "too_many_operations"
 
@@ -203,7 +203,7 @@ def is_right(changes: list[Change]) -> bool:
 
 
 @pytest.mark.slow
-@with_seeds(100, fuzz=300)
+@with_seeds(30, fuzz=300)
 def test_random_runs_are_linearizable(seeds: range) -> None:
     seen: Counter[object] = Counter()
     for seed in seeds:
@@ -259,7 +259,7 @@ class AlwaysTriesAgain(Proposer):
 )
 def test_a_planted_bug_is_caught(bug: type, seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """The seed is only a shortcut. If the runs change, this searches again."""
-    monkeypatch.setattr(cassandra, bug.__base__.__name__, bug)  # type: ignore[union-attr]
+    monkeypatch.setattr(cassandra, bug.__base__.__name__, bug)
     assert any(not is_right(random_run(run_seed)) for run_seed in (seed, *range(2_000)))
 
 

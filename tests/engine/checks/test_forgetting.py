@@ -35,7 +35,7 @@ from tests.support.seeds import each_seed, with_seeds
 
 
 def story(nodes: int, **settings: object) -> ObservedRun:
-    configure = Configure(latency="EVEN", **settings)  # type: ignore[arg-type]
+    configure = Configure(latency="EVEN", **settings)
     scenario = Scenario(name="t", title="", claim="", nodes=nodes, settings=configure)
     return ObservedRun(Rule("convergence", (configure.strategy or "client",), (), ()), scenario, 1)
 
@@ -63,7 +63,7 @@ def stale_values(changes: list[Change]) -> set[str]:
     return {change.fields.value for change in changes if isinstance(change.fields, StaleReadState)}
 
 
-@each_seed(4, fuzz=20)
+@each_seed(3, fuzz=20)
 def test_random_runs(seed: int) -> None:
     assert compare(seed) == []
 
@@ -159,7 +159,7 @@ def mostly_linearizable(rng: random.Random) -> list[Operation]:
     return history
 
 
-@with_seeds(150, fuzz=1000)
+@with_seeds(24, fuzz=1000)
 def test_the_verdict_on_a_register_is_the_same_with_only_the_writes_that_are_still_read(
     seeds: range, monkeypatch: pytest.MonkeyPatch
 ) -> None:

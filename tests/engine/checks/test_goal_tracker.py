@@ -25,6 +25,7 @@ from engine.model.commands import Configure, Read, Workload
 from engine.model.goals import Goal, Measure
 from engine.model.scenario import Scenario
 from engine.model.values import Version
+from tests.support.seeds import each_seed
 from tests.support.short_histories import changes_of
 
 EMPTY = Scenario(name="t", title="", claim="")
@@ -158,7 +159,7 @@ def busy(name: str) -> list[Change]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", SCENARIOS)
+@pytest.mark.parametrize("name", ["read-repair", "leader-dies", "cart-siblings"])
 def test_batches_of_changes_make_no_difference(name: str) -> None:
     changes = busy(name)
     whole, single, pieces = watching(*GOALS_AND_MEASURES), watching(*GOALS_AND_MEASURES), watching(*GOALS_AND_MEASURES)
@@ -348,7 +349,7 @@ def test_the_last_node_changed_last_and_the_last_note_came_last() -> None:
     assert (number(final(live, "m")), number(final(live, "n"))) == (4, 2)
 
 
-@pytest.mark.parametrize("seed", range(5))
+@each_seed(1, fuzz=5)
 def test_measures_agree_with_a_new_count(seed: int) -> None:
     sim = Simulation(msgspec.structs.replace(EMPTY, settings=Configure(w=2, r=2)), seed)
     sim.apply(Workload(400, 0.4, 2))

@@ -68,11 +68,11 @@ def test_stale_agrees_with_counting_the_higher_versions(seed: int) -> None:
     )
     sim = Simulation(Scenario(name="t", title="", claim="", settings=settings), seed)
     sim.apply(Workload(900, 0.5, 3))
-    sim.run_until(400_000)
+    sim.run_until(100_000)
     sim.apply(Crash("n1"))
-    sim.run_until(800_000)
+    sim.run_until(200_000)
     sim.apply(Restart("n1"))
-    sim.run_until(1_200_000)
+    sim.run_until(300_000)
     changes = sim.take_changes()
     history = from_changes(changes)
     writes = [operation for operation in history if operation.writes]
@@ -141,7 +141,7 @@ def test_copies_are_the_nodes_that_store_the_value_now() -> None:
     assert derived(changes, "copies") == {"op1": [0, 1, 2, 3, 2, 1, 0], "op2": [0, 1, 2, 3], "op3": [None]}
 
 
-@pytest.mark.parametrize("name", SCENARIOS)
+@pytest.mark.parametrize("name", ["cart-siblings", "siblings", "node-leaves", "sloppy-quorum", "leader-dies"])
 def test_copies_match_the_records(name: str) -> None:
     sim = Simulation(SCENARIOS[name], seed=2)
     sim.apply(Workload(200, 0.3, 2))

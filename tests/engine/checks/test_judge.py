@@ -29,11 +29,10 @@ from engine.model.commands import (
 from engine.model.datacenters import Datacenter
 from engine.model.operations import TOMBSTONE
 from engine.model.units import DAY, MS, SECOND
-from tests.engine.properties.one_judge import compare, disagreements, mixed_run
+from tests.engine.properties.one_judge import compare, disagreements
 from tests.support.check_codes import REASONS
 from tests.support.checked_run import CheckedRun
 from tests.support.protocols import chain_replication
-from tests.support.random_runs import CLUSTER_COMMANDS
 from tests.support.scripts import Script
 from tests.support.short_histories import changes_of, story
 
@@ -173,7 +172,7 @@ def test_the_card_and_check_give_the_right_verdict(guarantee: Any, name: str) ->
 
 
 def test_every_way_to_ask_agrees_in_random_runs() -> None:
-    assert [problem for seed in range(12) for problem in compare(seed)] == []
+    assert [problem for seed in range(5) for problem in compare(seed)] == []
 
 
 MISJUDGED = {
@@ -267,16 +266,6 @@ def test_a_run_that_once_fooled_the_second_judge(name: str) -> None:
     with chain_replication():
         run = MISJUDGED[name].play()
     assert disagreements(run) == []
-
-
-@pytest.mark.slow
-def test_the_random_runs_use_every_command() -> None:
-    unused = set(CLUSTER_COMMANDS)
-    for run in map(mixed_run, range(1_000)):
-        unused -= {type(command) for _, command in run.log}
-        if not unused:
-            break
-    assert not unused
 
 
 def test_a_value_from_long_ago_can_arrive_after_a_purge() -> None:

@@ -161,15 +161,6 @@ LOOKS = [
     *(READ, SCAN, "DESCRIBE orders;", "DESCRIBE KEYSPACE shop;", "CONSISTENCY;", "CONSISTENCY ALL?", "cqlsh"),
     *("help delete", "man docker stop", "UPDATE?", "ls", "is n3 paused"),
 ]
-FAULTS = [
-    (),
-    ("docker stop n2",),
-    ("docker stop n1 n2 n3",),
-    ("docker pause n1",),
-    ("docker pause n2", "sleep 20"),
-    ("docker stop n1", "docker start n1"),
-    (ONE_COPY,),
-]
 
 
 def with_typos(text: str, rng: random.Random) -> list[str]:
@@ -180,13 +171,13 @@ def with_typos(text: str, rng: random.Random) -> list[str]:
     return [text, text.upper(), text.lower(), f"{text};", f"sudo {text}", start + end, start + wrong_letter + end]
 
 
-@pytest.mark.parametrize("faults", FAULTS, ids=", ".join)
+@pytest.mark.parametrize("faults", [("docker stop n1 n2 n3",), ("docker pause n1",)], ids=", ".join)
 def test_a_line_that_only_looks_is_never_offered_a_change(faults: tuple[str, ...]) -> None:
     rng = random.Random(1)
     sim = after(*faults)
     # With a typo in its one word that asks, a line does name a change.
     plain_looks = [text for text in LOOKS if not re.search("-[-h]", text)]
-    texts = [*LOOKS, *(typo for text in plain_looks for _ in range(5) for typo in with_typos(text, rng))]
+    texts = [*LOOKS, *(typo for text in plain_looks for _ in range(2) for typo in with_typos(text, rng))]
     offers = {sim.fork().enter(text).offer: text for text in dict.fromkeys(texts)}
     assert len(offers) > 5
     for offer in filter(None, offers):

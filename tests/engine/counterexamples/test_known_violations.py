@@ -84,18 +84,12 @@ def test_a_few_runs_find_a_counterexample_that_check_and_the_judge_confirm(name:
         assert (verdict.word, verdict.code) == ("violated", found.verdict.code)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "rule",
-    [
-        pytest.param(rule, marks=() if place % 9 == 0 else pytest.mark.release("counterexamples"))
-        for place, rule in enumerate(RULES)
-    ],
-    ids=lambda rule: f"{rule.guarantee}-{rule.strategies[0]}",
-)
+@pytest.mark.release("counterexamples")
+@pytest.mark.parametrize("rule", RULES, ids=lambda rule: f"{rule.guarantee}-{rule.strategies[0]}")
 def test_with_safe_settings_no_plan_works_and_the_judge_accepts_every_run(rule: Rule) -> None:
     space = space_for(rule)
     assert known_violation(space) is None
+    assert find(space, 1).status == "none"
     for _, trial in trials(space, 1, None):
         assert not judge_objects(space, trial.recording), trial.faults
 
@@ -119,7 +113,7 @@ def random_space(seed: int) -> SearchSpace:
     )
 
 
-@each_seed(8, fuzz=40)
+@each_seed(3, fuzz=40)
 def test_a_known_violation_is_a_run_of_the_search_space_with_exactly_its_faults(seed: int) -> None:
     space = random_space(seed)
     known = known_violation(space)

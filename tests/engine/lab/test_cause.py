@@ -1,5 +1,6 @@
 """Each rule that explains a failure, and each of its sentences, has an example in cause_examples.yaml."""
 
+from functools import cache
 from pathlib import Path
 from textwrap import indent
 
@@ -113,7 +114,9 @@ def play(run: ScheduledRun, schedule: list[str]) -> None:
                 take(run, Action("invoke", client, client, root, operation=Payload(tuple(operation))))
 
 
-def cause_in(example: Example) -> Cause:
+@cache
+def cause_in(name: str) -> Cause:
+    example = EXAMPLES[name]
     source = PROTOCOL.format(node=indent(example.node, "    "), client=indent(example.client, "    "))
     rubric = Rubric(exercise_with("LongRuns()", example.exercise))
     check = Check("Any fault", ["A read x"], nodes=example.nodes, faults=FAULTS, faults_max=10)
@@ -132,9 +135,10 @@ def blame_of(cause: Cause) -> str:
     return f"{cause.blamed.actor} in step {cause.blamed.row}" if cause.blamed else ""
 
 
-@pytest.mark.parametrize("example", EXAMPLES.values(), ids=list(EXAMPLES))
-def test_a_failure_gets_its_explanation(example: Example) -> None:
-    cause = cause_in(example)
+@pytest.mark.parametrize("name", EXAMPLES)
+def test_a_failure_gets_its_explanation(name: str) -> None:
+    example = EXAMPLES[name]
+    cause = cause_in(name)
     assert [text_of(sentence) for sentence in cause.sentences] == example.text
     assert cause.rule.explain.__name__ == f"explain_{example.rule}"
     assert cause.kind == example.kind
@@ -148,7 +152,7 @@ def test_a_failure_gets_its_chart_and_its_hints(rule: str) -> None:
     shown = {}
     for name, example in EXAMPLES.items():
         if example.rule == rule:
-            cause = cause_in(example)
+            cause = cause_in(name)
             chart = failing_chart(cause.run, shown_moments(cause.run), cause, operations_before=0)
             # Versions of Python trace different lines.
             rows = [msgspec.structs.replace(row, lines=()) for row in chart.rows]
@@ -163,7 +167,7 @@ def test_every_rule_has_an_example() -> None:
 
 def test_every_sentence_and_every_note_has_an_example() -> None:
     used_codes = set()
-    for cause in map(cause_in, EXAMPLES.values()):
+    for cause in map(cause_in, EXAMPLES):
         for sentence in cause.sentences + [mark.note for mark in cause.marks]:
             variants = {f"{sentence.code}.{name}={fact}" for name, fact in sentence.facts.items()}
             used_codes |= (variants & ENGLISH.words.keys()) or {sentence.code}
@@ -173,7 +177,7 @@ def test_every_sentence_and_every_note_has_an_example() -> None:
 @pytest.fixture
 def lost_plum() -> Cause:
     """Apple and plum were written, and plum is missing."""
-    return cause_in(EXAMPLES["The quorums overlap, but a node loses the value before the write ends"])
+    return cause_in("The quorums overlap, but a node loses the value before the write ends")
 
 
 @pytest.mark.parametrize(

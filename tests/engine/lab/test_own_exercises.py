@@ -75,7 +75,7 @@ def test_the_guide_has_the_example() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "missing",
-    ["votes", "late messages", *(pytest.param(name, marks=pytest.mark.release("engine")) for name in ("figure 8", ""))],
+    ["votes", *(pytest.param(name, marks=pytest.mark.release("engine")) for name in ("late messages", "figure 8", ""))],
 )
 def test_the_example_needs_each_rule_of_raft(missing: str) -> None:
     source = read_exercise(RAFT).start

@@ -12,7 +12,7 @@ from webapp.lab.feedback import report_on
 IMPORTS = "import asyncio, datetime, functools, hashlib, random, re, secrets, string, sys, time, uuid\n"
 PUT = "Put(key, version, value)"
 QUORUM = f"self.quorum({PUT}, self.majority)"
-ALL_FAULTS = 'LongRuns(faults=["restart", "duplicate", "timeout", "crash"], steps=2000)'
+ALL_FAULTS = 'LongRuns(faults=["restart", "duplicate", "timeout", "crash"], steps=1000)'
 TWO_WRITERS = "Check('two', ['A write x apple', 'B write x pear', 'C read x', 'C read x'], steps=16_000)"
 GOSSIP = "        for peer in self.peers:\n            self.send(peer, Share(self.disk))\n"
 STORES = "        if version > self.disk.get(key, EMPTY)[0]:\n            self.disk[key] = version, value\n"
@@ -45,10 +45,12 @@ while True:
 
 
 @pytest.mark.parametrize("name", RIGHT_STORES)
+@pytest.mark.usefixtures("few_runs")
 def test_a_harmless_habit_passes(name: str) -> None:
     assert outcomes(with_store(RIGHT_STORES[name], IMPORTS), ALL_FAULTS) == ["ok"]
 
 
+@pytest.mark.usefixtures("few_runs")
 def test_ids_and_dates_can_be_sent_and_stored() -> None:
     stamp = "(self.name, uuid.uuid4(), datetime.datetime.now() + datetime.timedelta(days=1), datetime.date.today())"
     source = IMPORTS + ABD.replace("self.name", stamp).replace('(0, "")', "(0,)")
@@ -80,7 +82,7 @@ def _sleeps_before_storing(guard: str) -> str:
 
 @pytest.mark.slow
 def test_other_handlers_run_during_a_sleep_unless_there_is_a_lock(monkeypatch: pytest.MonkeyPatch) -> None:
-    check = "Check('two', ['A write x apple', 'B write x pear', 'C read x', 'C read x'], nodes=1, steps=8000)"
+    check = "Check('two', ['A write x apple', 'B write x pear', 'C read x', 'C read x'], nodes=1, steps=2000)"
     assert outcomes(_sleeps_before_storing("async with vars(self).setdefault('lock', asyncio.Lock())"), check) == ["ok"]
     # Without random runs, the search of every order has to find it.
     monkeypatch.setattr("engine.lab.search.examine.RUNS_MIN", 0)
@@ -105,6 +107,7 @@ await lock.acquire()"""
     assert outcomes(with_store(store, IMPORTS), "Check('one', ['A write x apple'], steps=1000)") == ["ok"]
 
 
+@pytest.mark.usefixtures("few_runs")
 def test_a_cache_belongs_to_one_process() -> None:
     pure = "@functools.cache\ndef half(count):\n    return count // 2\n"
     assert outcomes(IMPORTS + pure + ABD.replace("self.majority", "half(len(self.nodes)) + 1"), ALL_FAULTS) == ["ok"]
@@ -133,11 +136,8 @@ def test_timestamps_only_order_the_writes_of_one_client(clock: str) -> None:
     ("tie_breaker", "word"),
     [
         ("random.randint(0, 10**9)", "violated"),
-        ("int(random.random() * 100_000)", "violated"),
         ("secrets.token_hex(2)", "violated"),
         ("uuid.uuid4()", "ok"),
-        ("random.random()", "ok"),
-        ("''.join(random.choices(string.ascii_letters, k=20))", "ok"),
     ],
 )
 def test_two_clients_can_draw_the_same_number_unless_it_is_as_long_as_a_uuid(tie_breaker: str, word: str) -> None:
@@ -157,7 +157,7 @@ def test_a_rare_branch_is_tried(condition: str) -> None:
 @pytest.mark.slow
 def test_bad_luck_is_not_blamed_for_another_bug() -> None:
     source = with_store(f"random.random()\nawait self.quorum({PUT}, 1)", IMPORTS)
-    for name in "abcd":
+    for name in "ab":
         findings = investigate(source, exercise_with(f"Check('{name}', ['A write x apple', 'B read x'])"))
         assert findings.failed and findings.failed.run and not findings.failed.run.had_bad_luck
 

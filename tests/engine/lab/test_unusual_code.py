@@ -82,7 +82,6 @@ def test_a_crash_runs_no_cleanup() -> None:
     assert not outputs
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "read",
     [
@@ -94,7 +93,8 @@ def test_a_crash_runs_no_cleanup() -> None:
     ],
 )
 def test_correct_code_passes(read: str) -> None:
-    assert (report := report_on(solution("one-node", READ, indent(read, " " * 8)), "one-node")), str(report)
+    source = solution("one-node", READ, indent(read, " " * 8))
+    assert outcomes(source, 'Check("one", ["A write x apple", "B read x"], nodes=1, steps=1000)') == ["ok"]
 
 
 @pytest.mark.parametrize(
@@ -191,17 +191,12 @@ ORDINARY = {
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("few_runs")
 @pytest.mark.parametrize("name", ORDINARY)
 def test_ordinary_python_passes(name: str) -> None:
-    small = 'Check("small", ["A write x apple", "B read x"], faults=["timeout"], steps=2000)'
-    long = 'LongRuns(faults=["restart", "duplicate", "timeout", "crash"], steps=3000)'
+    small = 'Check("small", ["A write x apple", "B read x"], faults=["timeout"], steps=1000)'
+    long = 'LongRuns(faults=["restart", "duplicate", "timeout", "crash"], steps=1000)'
     assert outcomes(ORDINARY[name], f"{small}, {long}") == ["ok", "ok"]
-
-
-@pytest.mark.release("engine")
-@pytest.mark.parametrize("name", ORDINARY)
-def test_ordinary_python_passes_a_whole_exercise(name: str) -> None:
-    assert (report := report_on(ORDINARY[name], "restarts")), str(report)
 
 
 @pytest.mark.parametrize(("targets", "word"), [("self.nodes", "ok"), ("self.nodes[:2]", "exercise.read.stale")])

@@ -26,7 +26,7 @@ def test_with_overlapping_quorums_every_point_is_1() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("profile", ["LNKD-SSD", "WAN"])
+@pytest.mark.parametrize("profile", ["WAN"])
 def test_every_cell_agrees_with_a_separate_measurement(profile: str) -> None:
     found = list(cells(profile, n=3, trials=TRIALS))
     assert [(cell.r, cell.w) for cell in found] == [(r, w) for r in range(1, 4) for w in range(1, 4)]

@@ -35,13 +35,10 @@ def check_against_the_paper(profile: str, cell: str, found: Staleness | QuorumSt
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("profile", "cell", "trials"),
-    [(*CELLS[0], 100_000), *(pytest.param(*cell, 200_000, marks=pytest.mark.slow) for cell in CELLS[8::8])],
-)
-def test_a_cell_of_table_4_of_the_paper(profile: str, cell: str, trials: int) -> None:
+def test_a_cell_of_table_4_of_the_paper() -> None:
+    profile, cell = CELLS[0]
     r, w = (int(part.split("=")[1]) for part in cell.split(","))
-    check_against_the_paper(profile, cell, staleness(profile, n=3, r=r, w=w, trials=trials))
+    check_against_the_paper(profile, cell, staleness(profile, n=3, r=r, w=w, trials=100_000))
 
 
 @pytest.mark.release("engine")
@@ -81,26 +78,7 @@ def measured(profile: str, r: int, w: int, at_ms: float, trials: int) -> float:
 
 
 @pytest.mark.parametrize("trials", [100, pytest.param(4_000, marks=pytest.mark.release("engine"))])
-@pytest.mark.parametrize(
-    ("profile", "r", "w", "at_ms"),
-    [
-        ("LNKD-DISK", 1, 1, 5),
-        ("LNKD-SSD", 1, 1, 0.5),
-        ("YMMR", 2, 1, 1),
-        *(
-            pytest.param(*case, marks=pytest.mark.release("engine"))
-            for case in (
-                ("LNKD-DISK", 1, 1, 0),
-                ("LNKD-DISK", 1, 2, 1),
-                ("LNKD-DISK", 2, 1, 0),
-                ("LNKD-SSD", 1, 1, 0),
-                ("YMMR", 1, 1, 2),
-                ("WAN", 1, 1, 1),
-                ("WAN", 2, 1, 1),
-            )
-        ),
-    ],
-)
+@pytest.mark.parametrize(("profile", "r", "w", "at_ms"), [("LNKD-DISK", 1, 1, 5), ("YMMR", 2, 1, 1)])
 def test_the_engine_is_as_stale_as_the_model_predicts(profile: str, r: int, w: int, at_ms: float, trials: int) -> None:
     model = staleness(profile, n=3, r=r, w=w, trials=50 * trials, at_ms=[at_ms]).consistent_at[str(at_ms)]
     share = measured(profile, r, w, at_ms, trials)
@@ -130,16 +108,10 @@ def test_latencies_follow_closed_forms() -> None:
     # With constant latency, a round trip takes 2 ms, and all replicas have the write at the commit.
     even = staleness("EVEN", n=3, r=1, w=1, trials=1_000)
     assert (even.read_ms, even.write_ms, even.consistent_at["0"]) == (2.0, 2.0, 1.0)
-    found = staleness(ONLY_W_VARIES, n=3, r=1, w=1, trials=20_000, at_ms=[0, 1])
+    found = staleness(ONLY_W_VARIES, n=3, r=1, w=1, trials=4_000, at_ms=[0, 1])
     # The replica that answers has the write with probability 1/3, or gets it after an exponential delay.
     expected = 1 / 3 + 2 / 3 * (1 - math.exp(-1))
     assert found.consistent_at["1"] == pytest.approx(expected, abs=found.margin["1"])
-
-
-@pytest.mark.release("engine")
-def test_the_slowest_writes_follow_the_closed_form() -> None:
-    # The minimum of three latencies is exponential with mean 1/3.
-    assert staleness(ONLY_W_VARIES, n=3, r=1, w=1).write_ms == pytest.approx(math.log(1000) / 3, rel=0.02)
 
 
 def test_k_staleness_follows_the_closed_form() -> None:

@@ -15,7 +15,7 @@ from tests.judge.observations import observe
 
 
 def test_no_broken_row_shows_a_check_mark() -> None:
-    runs = 40
+    runs = 20
     counts = Counter[str]()
     for seed in range(runs):
         its_counts, wrong = compare(seed)

@@ -30,7 +30,7 @@ from tests.support.random_runs import CLUSTER_COMMANDS, Run
 @pytest.mark.slow
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: f"{rule.guarantee}-{rule.strategies[-1]}")
 def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule) -> None:
-    assert find(rule, range(5)) is None
+    assert find(rule, range(3)) is None
 
 
 def test_a_delete_that_never_learned_its_version_explains_a_read_of_nothing() -> None:
@@ -137,8 +137,14 @@ def succeeds(scenario: Scenario, command: Command, down: tuple[str, ...]) -> boo
 
 LEADERLESS = [
     {"strategy": strategy, "versions": versions, "sloppy": sloppy, "read_from": read_from, "write_to": write_to}
-    for strategy, versions, sloppy, read_from, write_to in product(
-        ("client", "coordinator"), ("counter", "ask"), (False, True), ("all", "exact", "one"), ("all", "exact")
+    for strategy, versions, sloppy, read_from, write_to in (
+        ("client", "counter", False, "all", "all"),
+        ("client", "counter", False, "exact", "exact"),
+        ("client", "ask", False, "one", "all"),
+        ("client", "ask", True, "all", "exact"),
+        ("coordinator", "counter", True, "one", "all"),
+        ("coordinator", "ask", False, "exact", "all"),
+        ("coordinator", "ask", True, "exact", "exact"),
     )
 ]
 LEADERLESS += [

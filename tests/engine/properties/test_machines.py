@@ -250,7 +250,7 @@ class PromotedLeaders(ClusterMachine):
 
 
 # A run takes a hundred times as long as an example of most other tests.
-few = settings(max_examples=settings.default.max_examples // 10)
+few = settings(max_examples=settings.default.max_examples // 15)
 TestStrictQuorums = StrictQuorums.TestCase
 TestStrictQuorums.settings = few
 TestChangingReplicas = ChangingReplicas.TestCase

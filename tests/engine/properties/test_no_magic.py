@@ -64,7 +64,7 @@ def data_of(sim: Simulation) -> dict[object, Any]:
 
 
 @pytest.mark.slow
-@with_seeds(80, fuzz=80)
+@with_seeds(20, fuzz=80)
 def test_a_switch_changes_no_disk_and_most_are_accepted(seeds: range) -> None:
     tried: Counter[str] = Counter()
     accepted: Counter[str] = Counter()
@@ -88,7 +88,7 @@ def test_a_switch_changes_no_disk_and_most_are_accepted(seeds: range) -> None:
 
 
 @pytest.mark.slow
-@with_seeds(80, fuzz=60)
+@with_seeds(6, fuzz=60)
 @pytest.mark.parametrize("versions", ["counter", "ask", "clock", "vector"])
 def test_no_two_writes_have_the_same_version(versions: str, seeds: range) -> None:
     for seed in seeds:

@@ -29,7 +29,7 @@ from tests.support.seeds import with_seeds
 from tests.support.traffic_runs import TrafficRun
 
 
-@with_seeds(8, fuzz=30)
+@with_seeds(2, fuzz=30)
 def test_the_strip_agrees_with_the_second_judge(seeds: range) -> None:
     runs = {seed: TrafficRun(seed) for seed in seeds}
     assert [(seed, problem) for seed, run in runs.items() for problem in compare(run, run.compared)[1]] == []

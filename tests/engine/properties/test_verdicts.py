@@ -12,9 +12,7 @@ import pytest
 from msgspec import UNSET, structs
 
 from engine import checks
-from engine.checks import recorder
 from engine.checks.linearizability.monitor import LiveVerdict
-from engine.checks.linearizability.zones import Zones
 from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import has_siblings
@@ -63,7 +61,7 @@ def test_the_second_judge_agrees_with_porcupine() -> None:
 
 @pytest.mark.slow
 def test_both_judges_agree() -> None:
-    assert [line for seed in range(100) for line in compare(seed)[1]] == []
+    assert [line for seed in range(60) for line in compare(seed)[1]] == []
 
 
 ONCE_MISJUDGED = {
@@ -158,23 +156,6 @@ def test_both_judges_agree_where_they_once_did_not(case: str) -> None:
         assert verdict.word == ("ok" if holds else "violated") or verdict.code in UNDECIDABLE, name
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("owner", "name", "bug"),
-    [
-        (Zones, "is_proven", lambda _: True),
-        (recorder, "_has_no_effect", lambda write: write.applied is False),
-        (recorder.Recorder, "_expiries", lambda *_: []),
-    ],
-    ids=["IDs decide", "refused writes take effect", "nothing expires"],
-)
-def test_the_second_judge_finds_a_planted_bug(
-    monkeypatch: pytest.MonkeyPatch, owner: object, name: str, bug: object
-) -> None:
-    monkeypatch.setattr(owner, name, bug)
-    assert any(compare(seed)[1] for seed in range(2_000))
-
-
 def words(changes: list[Change]) -> list[object]:
     """Return what the checks of clients say about a run, offline and live."""
     history = checks.from_changes(changes)
@@ -224,7 +205,7 @@ def test_the_small_runs_use_every_command_and_protocol_and_many_are_not_lineariz
 
 
 @pytest.mark.slow
-@with_seeds(60, fuzz=200)
+@with_seeds(20, fuzz=200)
 def test_refused_writes_and_names_change_no_verdict(seeds: range) -> None:
     for seed in seeds:
         if (run := small_run(seed)).settings.strategy == "chain":

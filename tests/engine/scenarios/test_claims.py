@@ -11,9 +11,9 @@ from engine.model.commands import Command, Crash, Gossip, Read, Write
 from engine.model.units import MS
 from engine.model.values import Version
 from tests.support.scenario_transcripts import Run
+from tests.support.seeds import each_seed
 
 # Rooms use random seeds, so a claim has to hold for more than one.
-OTHER_SEEDS = range(2, 12)
 
 
 def scenario_of(test: str) -> str:
@@ -406,7 +406,7 @@ def test_every_scenario_has_a_test() -> None:
 
 
 @pytest.mark.slow
+@each_seed(1, fuzz=10)
 @pytest.mark.parametrize("name", SCENARIOS)
-def test_claims_hold_with_other_seeds(name: str) -> None:
-    for seed in OTHER_SEEDS:
-        CLAIMS[name](Run(name, seed))
+def test_claims_hold_with_other_seeds(name: str, seed: int) -> None:
+    CLAIMS[name](Run(name, seed))

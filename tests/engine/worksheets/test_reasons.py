@@ -13,10 +13,9 @@ from engine.worksheets.problem import Problem
 from engine.worksheets.worksheet import GENERATORS, WorksheetView, generate, solution, work
 from tests.engine.worksheets import judges
 from tests.engine.worksheets.judges import Picture
+from tests.support.seeds import with_seeds
 from tests.support.worksheets import offered, random_tap
 from webapp.content.worksheets import WORKSHEETS
-
-SEEDS = [range(5), pytest.param(range(5, 300), marks=pytest.mark.release("course"), id="300")]
 
 
 class Answer(NamedTuple):
@@ -311,7 +310,7 @@ def test_the_reasons_in_the_lessons_are_true(name: str) -> None:
     check_reasons(WORKSHEETS[name], random.Random(name))
 
 
-@pytest.mark.parametrize("seeds", SEEDS)
+@with_seeds(3, fuzz=30)
 @pytest.mark.parametrize("kind", GENERATORS)
 def test_the_reasons_in_generated_worksheets_are_true(kind: str, seeds: range) -> None:
     for seed in seeds:

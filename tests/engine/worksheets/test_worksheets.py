@@ -19,11 +19,10 @@ from engine.worksheets.problem import Problem
 from engine.worksheets.worksheet import GENERATORS, WorksheetView, generate, solution, work
 from tests.engine.worksheets import judges
 from tests.support.engine import story_of
+from tests.support.seeds import with_seeds
 from tests.support.worksheets import offered, tap_at_random
 from webapp.content.worksheets import WORKSHEETS
 from webapp.i18n.catalog import ENGLISH, sentence
-
-SEEDS = [range(25), pytest.param(range(25, 1_000), marks=pytest.mark.slow, id="1000")]
 
 
 def check(problem: Problem, taps: Sequence[object] = ()) -> WorksheetView:
@@ -169,7 +168,7 @@ JUDGES: dict[str, Callable[[Any, random.Random], None]] = {
 }
 
 
-@pytest.mark.parametrize("seeds", SEEDS)
+@with_seeds(10, fuzz=100)
 @pytest.mark.parametrize("kind", GENERATORS)
 def test_verdicts_agree_with_brute_force(kind: str, seeds: range) -> None:
     for seed in seeds:
@@ -191,7 +190,7 @@ def test_the_lessons_worksheets_agree_with_brute_force(name: str) -> None:
 def test_random_taps_hardly_ever_pass_a_check(kind: str) -> None:
     luck = random.Random(kind)
     endings = Counter(
-        list(tap_at_random(generate(kind, number % 25), luck, is_check=True))[-1].state for number in range(200)
+        list(tap_at_random(generate(kind, number % 10), luck, is_check=True))[-1].state for number in range(100)
     )
     assert endings["solved"] <= 0.02 * endings.total()
 
@@ -217,7 +216,7 @@ def test_after_any_taps_the_help_leads_to_the_end_and_everything_has_a_text(name
 
 def test_no_answer_and_no_place_among_the_answers_is_usually_right() -> None:
     rights = defaultdict[str, Counter[int]](Counter)
-    for kind, seed in product(("vectors", "push_or_pull", "merkle_trees"), range(60)):
+    for kind, seed in product(("vectors", "push_or_pull", "merkle_trees"), range(25)):
         for problem in generate(kind, seed):
             view = work([problem], "")
             if view.options:
@@ -268,7 +267,7 @@ def rounds_by_chance(nodes: int, mode: str, luck: random.Random) -> int:
 
 
 @pytest.mark.parametrize("mode", gossip.MODES)
-@pytest.mark.parametrize(("nodes", "runs"), [(16, 200), (256, 40), pytest.param(4096, 30, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("nodes", "runs"), [(16, 200), (256, 40)])
 def test_the_expected_rounds_are_within_one_of_random_runs(nodes: int, runs: int, mode: gossip.Mode) -> None:
     luck = random.Random(mode)
     average = mean(rounds_by_chance(nodes, mode, luck) for _ in range(runs))

@@ -41,7 +41,7 @@ def test_each_section_of_the_guide_ends_as_it_says() -> None:
         assert promise in lines[-1].reply
 
 
-@pytest.mark.slow
+@pytest.mark.release("tools")
 def test_the_compose_file_is_valid() -> None:
     file = ROOT / "docs" / "recipes" / "cassandra.compose.yaml"
     subprocess.run(

@@ -12,6 +12,6 @@ from tools import programs
 
 @pytest.mark.release("cassandra-stories")
 @programs.needs_linux
-def test_500_new_stories() -> None:
+def test_new_stories_for_four_minutes() -> None:
     install()
-    subprocess.run([sys.executable, "-m", "tests.real_databases.cassandra", "--stories", "500"], cwd=ROOT, check=True)
+    subprocess.run([sys.executable, "-m", "tests.real_databases.cassandra", "--seconds", "240"], cwd=ROOT, check=True)

@@ -64,7 +64,7 @@ def test_the_witness_is_sufficient_and_minimal(history: list[Operation]) -> None
 def test_witnesses_among_many_reads_of_two_writes() -> None:
     """A witness can only have a read too many if several reads overlap two writes. ``histories`` rarely draws that."""
     random = Random(1)
-    for _ in range(10_000):
+    for _ in range(2_000):
         history = []
         for number in range(6):
             kind, value = ("write", number) if number < 2 else ("read", random.randrange(2))

@@ -2,13 +2,13 @@
 
 import random
 
-import pytest
 from msgspec import structs
 
 from engine.checks.history import Operation
 from engine.checks.linearizability.register import LiveRegister
 from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import Call
+from tests.support.seeds import with_seeds
 
 DELETE = Operation("delete", "A", "delete", "x", None, 3, None)
 
@@ -42,9 +42,9 @@ def as_call(op: Operation) -> Call:
     return Call(op.id, op.client, op.kind, op.key, op.value, op.start_us, end_us, expected=op.expected)
 
 
-@pytest.mark.parametrize("runs", [500, pytest.param(30_000, marks=pytest.mark.release("engine"))])
-def test_the_second_judge_agrees_when_most_times_are_equal(runs: int) -> None:
-    for seed in range(runs):
+@with_seeds(500, fuzz=10_000)
+def test_the_second_judge_agrees_when_most_times_are_equal(seeds: range) -> None:
+    for seed in seeds:
         rng = random.Random(seed)
         register = LiveRegister()
         history: dict[str, Operation] = {}

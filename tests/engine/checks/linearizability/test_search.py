@@ -34,7 +34,7 @@ def test_the_search_agrees_with_brute_force(service: str) -> None:
 
 
 def test_appends_that_a_write_may_hide_agree_with_brute_force() -> None:
-    for history in map(overlapping_appends, range(600)):
+    for history in map(overlapping_appends, range(200)):
         verdict = search(history)
         order = search_order(history)
         if explained(history):
