@@ -21,7 +21,7 @@ OLD_TOMBSTONE = replace(
 )
 
 
-@pytest.mark.slow
+@pytest.mark.release("random-runs")
 def test_every_note_occurs_and_has_the_facts_for_its_sentences() -> None:
     """A run checks the facts of each note that it sees."""
     unseen = NOTES.keys() - {"protocol_failed"}
