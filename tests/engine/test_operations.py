@@ -107,7 +107,7 @@ def random_run(strategy: str, seed: int) -> list[Change]:
 
 
 @pytest.mark.slow
-@with_seeds(8, fuzz=60)
+@with_seeds(25, fuzz=60)
 def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], seeds: range) -> None:
     """They also agree with the search, which works differently, and with the exports after reading them back."""
     words: Counter[str] = Counter()

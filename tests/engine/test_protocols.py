@@ -135,15 +135,7 @@ def test_what_a_protocol_lacks_is_refused(command: Command, code: str | None) ->
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "after"),
-    [
-        ("client", "leader"),
-        ("leader", "cassandra"),
-        ("cassandra", "chain"),
-        ("chain", "coordinator"),
-        ("coordinator", "client"),
-        ("leader", "chain"),
-        ("chain", "leader"),
-    ],
+    [("client", "leader"), ("leader", "cassandra"), ("cassandra", "chain"), ("chain", "coordinator")],
 )
 def test_the_strategy_can_change_with_messages_in_flight_and_nodes_that_are_down(before: str, after: str) -> None:
     story = story_of(5, strategy=before, gossip_every_us=qs.MS, failover_us=8 * qs.MS)

@@ -155,7 +155,7 @@ def compare_live_and_offline(run: ObservedRun) -> set[tuple[str, bool]]:
 
 
 @pytest.mark.slow
-@with_seeds(30, fuzz=150)
+@with_seeds(45, fuzz=150)
 def test_the_live_check_agrees_with_the_offline_one_for_each_client(seeds: range) -> None:
     results = set()
     for seed in seeds:

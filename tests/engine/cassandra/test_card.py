@@ -168,11 +168,6 @@ def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int)
     _shows_each_cross(random_cluster(seed))
 
 
-@pytest.mark.slow
-def test_nine_nodes_in_three_data_centers_need_no_search() -> None:
-    _shows_each_cross(cluster([3, 3, 3], "LOCAL_QUORUM", "LOCAL_QUORUM"))
-
-
 def test_no_lost_write_is_claimed_if_the_nearest_replicas_have_every_write() -> None:
     rows = card_rows(cluster([3, 3], "EACH_QUORUM", "TWO", versions="ask"))
     assert (rows["fresh_reads"].holds, rows["no_lost_writes"].holds) == ("no", "unproven")

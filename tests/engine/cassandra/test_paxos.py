@@ -203,7 +203,7 @@ def is_right(changes: list[Change]) -> bool:
 
 
 @pytest.mark.slow
-@with_seeds(30, fuzz=300)
+@with_seeds(100, fuzz=300)
 def test_random_runs_are_linearizable(seeds: range) -> None:
     seen: Counter[object] = Counter()
     for seed in seeds:

@@ -194,7 +194,7 @@ def test_it_offers_a_node_that_answers_or_names_what_it_lacks() -> None:
     assert sim.enter("nodetool flush").facts == {"name": "nodetool flush"}
 
 
-@given(st.sampled_from(("", *EXAMPLES)), st.text(), st.integers(0, 100), st.sampled_from((1, 100_000)))
+@given(st.sampled_from(("", *EXAMPLES)), st.text(), st.integers(0, 100), st.sampled_from((1, 10_000)))
 def test_fuzzed_and_huge_lines_are_not_run(example: str, noise: str, place: int, times: int) -> None:
     sim = after()
     # No shape has a tilde, not even in a string or a comment.

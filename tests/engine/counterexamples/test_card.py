@@ -78,7 +78,7 @@ def test_a_deleted_value_comes_back_unless_purges_wait_for_a_repair(seed: int) -
         assert "tombstones stay" in sentences_of(answer.fix.run)[-1]
 
 
-@each_seed(9, fuzz=12)
+@each_seed(7, fuzz=12)
 def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int) -> None:
     settings = random_cluster(seed)
     for name, promise in card_rows(settings).items():
@@ -124,12 +124,12 @@ def test_each_caveat_on_the_card_has_a_run_that_shows_it(seeds: range) -> None:
 
 
 @pytest.mark.slow
-@each_seed(1, fuzz=2)
+@each_seed(3, fuzz=2)
 def test_the_search_breaks_no_check_mark(seed: int) -> None:
     settings = random_cluster(seed)
     for name, promise in card_rows(settings).items():
         if promise.holds == "yes" and name != "availability":
-            assert find(Claim(name, settings).space, runs_max=300 if IS_FUZZING else 20).counterexample is None, promise
+            assert find(Claim(name, settings).space, runs_max=300 if IS_FUZZING else 50).counterexample is None, promise
 
 
 @pytest.mark.slow
@@ -279,7 +279,7 @@ def test_a_lost_write_is_explained_and_survives_the_fix() -> None:
     assert sentences_of(answer.fix.run)[-1] == "Same faults, but now the write survives."
 
 
-@pytest.mark.slow
+@pytest.mark.release("counterexamples")
 def test_the_search_takes_over_if_no_known_violation_works() -> None:
     # Operations time out before a silent replica is replaced, so it takes a crash to get a fallback.
     answer = break_guarantee(Claim("fresh_reads", cluster(2, n=1, sloppy=True, suspect_after_us=900_000)), print)

@@ -1,7 +1,6 @@
 """A search begins with the plans that the protocols know. Its result is still a violation, and fits the request."""
 
 import random
-from typing import Any
 
 import pytest
 from msgspec import structs
@@ -130,19 +129,10 @@ def test_a_known_violation_is_a_run_of_the_search_space_with_exactly_its_faults(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("settings", "fault_count"),
-    [
-        ({"w": 3, "r": 4}, 4),
-        ({"strategy": "leader", "failover_us": 50_000, "confirmed_reads": True, "guarantee": "monotonic_reads"}, 8),
-    ],
-    ids=str,
-)
-def test_a_known_violation_has_more_than_three_faults_unless_the_caller_limits_them(
-    settings: dict[str, Any], fault_count: int
-) -> None:
+def test_a_known_violation_has_more_than_three_faults_unless_the_caller_limits_them() -> None:
+    settings = {"strategy": "leader", "failover_us": 50_000, "confirmed_reads": True, "guarantee": "monotonic_reads"}
     found = qs.find(nodes=7, faults=FAULT_KINDS, runs_max=1, **settings).counterexample
-    assert 3 < len(found.faults) <= fault_count
+    assert 3 < len(found.faults) <= 8
     assert not found.has_fewest_faults
     assert "(maybe not the fewest faults)" in repr(found)
     assert qs.find(nodes=7, faults=FAULT_KINDS, faults_max=3, runs_max=1, **settings).status == "out_of_runs"

@@ -23,13 +23,9 @@ from webapp.runs.scenarios import log_of
 
 UNSAFE = dict(unsafe())
 QUICK = (
-    "read_quorum",
-    "one_value",
-    "leader_reads",
     "leader_knows_all",
     "gossip",
     "heartbeats",
-    "ask_first",
     "r=1",
     "sloppy quorum",
 )

@@ -109,7 +109,7 @@ def test_only_a_finished_search_claims_every_order(source: str, steps: int, is_e
 
 def test_there_is_progress_until_the_end() -> None:
     percents: list[int] = []
-    investigate(ABD, exercise_with("LongRuns(steps=4000)"), lambda _, percent: percents.append(percent))
+    investigate(ABD, exercise_with("LongRuns(steps=10_000)"), lambda _, percent: percents.append(percent))
     assert percents == sorted(percents) and len(set(percents)) >= 5
 
 

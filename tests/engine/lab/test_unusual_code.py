@@ -146,12 +146,13 @@ def test_a_client_can_poll_for_the_work_of_a_timer() -> None:
 
 
 @pytest.mark.slow
-def test_messages_that_multiply_are_unknown_and_never_ok() -> None:
+def test_messages_that_multiply_are_unknown_and_never_ok(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("engine.lab.search.examine.STEPS_FOR_RUNS_MIN", 1000)
     source = _protocol(
         "def on_do(self, what):\n    for peer in self.peers:\n        self.send(peer, Do(what))",
         "async def write(self, key, value):\n    await self.ask('n1', Do(value))",
     )
-    assert outcomes(source, 'Check("floods", ["A write x apple"])', 'GOAL = "convergence"') == ["unknown"]
+    assert outcomes(source, 'Check("floods", ["A write x apple"], steps=1000)', 'GOAL = "convergence"') == ["unknown"]
 
 
 _PUT = "Put(key, version, value)"

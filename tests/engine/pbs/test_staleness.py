@@ -108,7 +108,7 @@ def test_latencies_follow_closed_forms() -> None:
     # With constant latency, a round trip takes 2 ms, and all replicas have the write at the commit.
     even = staleness("EVEN", n=3, r=1, w=1, trials=1_000)
     assert (even.read_ms, even.write_ms, even.consistent_at["0"]) == (2.0, 2.0, 1.0)
-    found = staleness(ONLY_W_VARIES, n=3, r=1, w=1, trials=4_000, at_ms=[0, 1])
+    found = staleness(ONLY_W_VARIES, n=3, r=1, w=1, trials=20_000, at_ms=[0, 1])
     # The replica that answers has the write with probability 1/3, or gets it after an exponential delay.
     expected = 1 / 3 + 2 / 3 * (1 - math.exp(-1))
     assert found.consistent_at["1"] == pytest.approx(expected, abs=found.margin["1"])

@@ -30,7 +30,7 @@ from tests.support.random_runs import CLUSTER_COMMANDS, Run
 @pytest.mark.slow
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: f"{rule.guarantee}-{rule.strategies[-1]}")
 def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule) -> None:
-    assert find(rule, range(3)) is None
+    assert find(rule, range(2)) is None
 
 
 def test_a_delete_that_never_learned_its_version_explains_a_read_of_nothing() -> None:

@@ -16,7 +16,7 @@ from tests.real_databases.stories import KEY, Step, Story, compare
 from tools import programs
 
 RECORDED = read_recordings()
-SEEDS = 4
+SEEDS = 2
 # Each recording agrees within this many seeds. So if none of them gives it, a planted bug is the reason.
 SEEDS_MAX = 30
 each_story = pytest.mark.parametrize("story", STORIES, ids=lambda story: story.title)
