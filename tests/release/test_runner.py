@@ -20,7 +20,9 @@ def test_crash(): os._exit(0)
 
 def job(names: str) -> Job:
     """Return a job with the tests in TESTS that ``-k`` finds."""
-    return Job("", is_serial=True, selection=("--disable-plugin-autoload", "--assert", "plain", "-k", names))
+    return Job(
+        "", cases=None, is_serial=True, selection=("--disable-plugin-autoload", "--assert", "plain", "-k", names)
+    )
 
 
 @pytest.fixture
