@@ -13,18 +13,25 @@ from engine.model.commands import (
     Command,
     Configure,
     Crash,
+    Delete,
     Mishandle,
+    Partition,
     Promote,
     Read,
+    RemoveNode,
+    Restart,
     Skew,
     SkipTime,
+    Traffic,
     Wipe,
     Write,
 )
 from engine.model.guarantees import Rule
+from engine.model.units import MS
 from tests.engine.properties.guarantees import TRIES, broken, changes, find, has_known_violation, name_of
 from tests.engine.properties.violations import VIOLATIONS
 from tests.support.random_runs import CLUSTER_COMMANDS, Run
+from tests.support.scripts import Script
 
 
 @pytest.mark.slow
@@ -35,7 +42,47 @@ def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule) -> None:
 
 def test_a_delete_that_never_learned_its_version_explains_a_read_of_nothing() -> None:
     rule = next(rule for rule in RULES if name_of(rule) == "monotonic_reads (leader) with session")
-    assert find(rule, [100915039]) is None
+    script = Script(
+        nodes=5,
+        settings={
+            "latency": "LNKD-DISK",
+            "strategy": "leader",
+            "follower_reads": True,
+            "session": "version",
+            "handoff_every_us": 5 * MS,
+            "failover_us": 50 * MS,
+            "timeout_us": 5 * MS,
+            "retries": 2,
+        },
+        steps=[
+            Crash("n1", disk="lost"),
+            10 * MS,
+            Restart("n1"),
+            Delete("B", "x", via="n1"),
+            Read("B", "x", via="n4"),
+            60 * MS,
+            Traffic("steady"),
+            12 * MS,
+            Traffic("off"),
+            Read("B", "y"),
+            Read("A", "x", via="n1"),
+            Partition((("n1", "n5"), ("A", "B", "n2", "n3", "n4"))),
+            Delete("A", "x", via="n2"),
+            RemoveNode("n3"),
+            Read("A", "x"),
+            Traffic("steady"),
+            4 * MS,
+            Partition((("n2", "n4", "n5"), ("n1", "n3"))),
+            Delete("B", "x"),
+            10 * MS,
+            Read("A", "x", via="n2"),
+            10 * MS,
+            Crash("n2", disk="lost"),
+            60 * MS,
+        ],
+        seed=100915039,
+    )
+    assert list(broken(script.play(rule))) == []
 
 
 GAPS = [pytest.param(rule, change, id=f"{name_of(rule)}: {change}") for rule in RULES for change in changes(rule)]
