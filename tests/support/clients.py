@@ -124,9 +124,19 @@ class Client:
         """Write random text until the room's log is too long for a link, then pause the room."""
         self.do("set_speed", speed=1.0)
         for text in too_long_for_a_link():
-            self.do("write", client="A", key="x", value=text)
-            self.until(lambda: all(operation["outcome"] != "pending" for operation in self.operations()))
+            self._write_and_wait(text)
         self.do("pause")
+
+    def _write_and_wait(self, value: str) -> None:
+        before = len(self.frames)
+        self.do("write", client="A", key="x", value=value)
+
+        def has_ended() -> bool:
+            changes = (change for frame in self.frames[before:] for change in frame["changes"])
+            operations = (change["fields"] for change in changes if change["kind"] == "operation")
+            return any(fields and fields["value"] == value and fields["outcome"] != "pending" for fields in operations)
+
+        self.until(has_ended)
 
     def until(self, holds: Callable[[], bool], within_s: float = ANSWER_WITHIN_S) -> None:
         with self._news:

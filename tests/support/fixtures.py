@@ -1,17 +1,18 @@
 """A server for each module. It must survive the tests without a traceback."""
 
 import json
-import subprocess
 import urllib.request
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
+from click.testing import CliRunner
 
 from tests.support.clients import Client
 from tests.support.rooms import Site
-from tests.support.server import CONSOLE, Server
+from tests.support.server import Server
+from webapp.cli import main
 
 
 @pytest.fixture(scope="module")
@@ -51,15 +52,13 @@ def site(tmp_path: Path) -> Site:
 
 def export(server: Server, room: str) -> bytes:
     """Export a room's log with the command line."""
-    done = subprocess.run(
-        [str(CONSOLE), "export", room], env=server.environment, capture_output=True, timeout=20, check=False
-    )
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    done = CliRunner().invoke(main, ["export", room], env=server.environment)
+    assert done.exit_code == 0, done.output
+    return done.stdout_bytes
 
 
 def exported_log(server: Server, room: str) -> bytes:
-    """Download the same log over HTTP, which doesn't need a new process."""
+    """Download the same log over HTTP."""
     with urllib.request.urlopen(f"{server.address}r/{room}/log.jsonl", timeout=20) as answer:
         log: bytes = answer.read()
     return log

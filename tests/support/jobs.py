@@ -9,6 +9,7 @@ import msgspec
 import psutil
 
 from engine import ENGINE_VERSION
+from tools.fork_server import worker_name
 from webapp.runs.jobs import PredictStaleness
 from webapp.server.jobs import Job
 from webapp.server.jobs.pool import Pool
@@ -43,5 +44,11 @@ def results_of(pool: Pool, job: Job) -> list[dict[str, Any]]:
     return [msgspec.json.decode(line) for line in pool.run(lambda: job)]
 
 
+def workers_of(pid: int) -> list[psutil.Process]:
+    """Return the processes for a server's jobs. Those that were forked for it aren't its children."""
+    forked = [process for process in psutil.process_iter(["name"]) if process.info["name"] == worker_name(pid)]
+    return psutil.Process(pid).children() + forked
+
+
 def children_of(pid: int) -> list[int]:
-    return [child.pid for child in psutil.Process(pid).children()]
+    return [worker.pid for worker in workers_of(pid)]

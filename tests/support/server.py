@@ -18,7 +18,8 @@ from types import TracebackType
 from typing import IO
 from urllib.parse import urlsplit
 
-from tools.fork_server import CAN_FORK, Forked, Preloaded
+from tools.fork_server import CAN_FORK, Forked, fork_workers, preloaded
+from tools.lazy_routes import compile_routes_lazily
 from webapp.settings import SETTINGS, SETTINGS_VARIABLE
 
 # The settings on this computer don't apply to tests. Above all, they must never write to the user's DATABASE_URL.
@@ -28,6 +29,10 @@ for _name in list(os.environ):
 os.environ[SETTINGS_VARIABLE] = os.devnull
 # A proxy can't reach the test servers.
 os.environ["no_proxy"] = ",".join(("127.0.0.1", "localhost", os.getenv("no_proxy") or os.getenv("NO_PROXY") or ""))
+
+compile_routes_lazily()
+if CAN_FORK:
+    fork_workers()
 
 CONSOLE = Path(sys.executable).with_name("quorumscope")
 COMMAND = [str(CONSOLE), "serve"]
@@ -138,12 +143,10 @@ class Server:
         return self
 
     def _start(self) -> subprocess.Popen[str] | Forked:
-        # These settings need other imports.
-        needs_more = any(map(self.environment.get, ("DATABASE_URL", "QUORUMSCOPE_OIDC_ISSUER", "QUORUMSCOPE_LTI")))
         is_gevent = self.environment.get("QUORUMSCOPE_ASYNC") == "gevent"
         is_this_checkout = self.command == COMMAND and "PYTHONPATH" not in self._settings
-        if CAN_FORK and is_this_checkout and not needs_more and not is_gevent:
-            return _preloaded().serve(self.environment)
+        if CAN_FORK and is_this_checkout and not is_gevent:
+            return preloaded("server").serve(self.environment)
         return subprocess.Popen(
             self.command,
             env=self.environment,
@@ -225,13 +228,6 @@ def until(is_true: Callable[[], object]) -> None:
     while not is_true():
         assert time.monotonic() < give_up_s
         time.sleep(0.05)
-
-
-@functools.cache
-def _preloaded() -> Preloaded:
-    preloaded = Preloaded()
-    atexit.register(preloaded.close)
-    return preloaded
 
 
 def create_database(folder: Path) -> None:

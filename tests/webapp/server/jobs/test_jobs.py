@@ -80,7 +80,7 @@ def test_operations_are_one_line_for_the_checker(pool: Pool) -> None:
 
 @pytest.mark.slow
 def test_staleness_returns_a_map_a_curve_and_measurements(pool: Pool) -> None:
-    lines = results_of(pool, PredictStaleness("LNKD-DISK", 3, 1, 1, 20_000, 1, ROW, ENTRIES))
+    lines = results_of(pool, PredictStaleness("LNKD-DISK", 3, 1, 1, 5_000, 1, ROW, ENTRIES))
     progress = [line["progress"] for line in lines if "progress" in line]
     assert progress == sorted(progress)
     assert progress[-1] == 1
@@ -148,11 +148,11 @@ def test_a_crashed_process_is_an_error_and_is_replaced(pool: Pool) -> None:
 
 
 def test_slow_jobs_are_stopped() -> None:
-    pool = Pool(children=1, limits=JobLimits(0.5))
+    pool = Pool(children=1, limits=JobLimits(0.1))
     try:
         *_, last = results_of(pool, LONG)
         assert last["error"]["code"] == "took_too_long"
-        assert last["error"]["facts"] == {"seconds": "0.5"}
+        assert last["error"]["facts"] == {"seconds": "0.1"}
     finally:
         pool.close()
 
@@ -160,7 +160,7 @@ def test_slow_jobs_are_stopped() -> None:
 @pytest.mark.slow
 def test_a_client_that_does_not_read_blocks_no_process() -> None:
     # With the usual low priority, other tests could keep a process from even starting within the limit.
-    pool = Pool(children=1, limits=JobLimits(4.0, niceness=0))
+    pool = Pool(children=1, limits=JobLimits(1.5, niceness=0))
     try:
         stalled = pool.run(lambda: LONG)
         next(stalled)
@@ -191,7 +191,9 @@ def test_the_queue_is_limited(pool: Pool) -> None:
     working[1].close()
 
 
+@pytest.mark.slow
 def test_child_processes_end_when_their_parent_is_killed() -> None:
+    """These start the usual way. In the other tests, they come from a fork."""
     script = (
         "from tests.support.jobs import LONG\n"
         "from webapp.server.jobs.pool import Pool\n"

@@ -3,7 +3,7 @@
 import os
 import signal
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
 from pathlib import Path
 
@@ -12,7 +12,7 @@ import psutil
 import pytest
 
 from tests.support.http_client import fetch
-from tests.support.jobs import ENTRIES, LONG, ROW, is_there, results_of, wait_until
+from tests.support.jobs import ENTRIES, LONG, ROW, is_there, results_of, wait_until, workers_of
 from tests.support.server import Server
 from tools.programs import needs_linux
 from webapp.runs.jobs import ExportOperations, InspectNode
@@ -31,12 +31,12 @@ def pool() -> Iterator[Pool]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("limits", "job", "code", "facts"),
+    ("limits", "make_job", "code", "facts"),
     [
-        (JobLimits(wall_s=600, processor_s=1), LONG, "took_too_long", {"seconds": "1"}),
+        (JobLimits(wall_s=600, processor_s=1), lambda: LONG, "took_too_long", {"seconds": "1"}),
         pytest.param(
             JobLimits(megabytes=100),
-            InspectNode(ROW, ENTRIES * 400_000, "n1"),
+            lambda: InspectNode(ROW, ENTRIES * 400_000, "n1"),
             "too_much_memory",
             {"megabytes": 100},
             marks=needs_linux,
@@ -45,10 +45,10 @@ def pool() -> Iterator[Pool]:
     ids=["processor", "memory"],
 )
 def test_a_job_over_a_limit_is_refused_and_the_next_one_runs(
-    limits: JobLimits, job: Job, code: str, facts: dict[str, object]
+    limits: JobLimits, make_job: Callable[[], Job], code: str, facts: dict[str, object]
 ) -> None:
     with closing(Pool(children=1, limits=limits)) as pool:
-        assert results_of(pool, job)[-1]["error"] == {"code": code, "facts": facts, "field": None}
+        assert results_of(pool, make_job())[-1]["error"] == {"code": code, "facts": facts, "field": None}
         assert results_of(pool, CHEAP)[-1]["done"]
 
 
@@ -71,7 +71,7 @@ def test_a_child_that_cannot_run_any_python_ends_with_the_server(tmp_path: Path)
     """A stopped process is like one whose call into C never returns."""
     with Server(tmp_path) as server:
         assert fetch(server, "scenarios/five-masters/history").status == 200
-        (child,) = psutil.Process(server.pid).children()
+        (child,) = workers_of(server.pid)
         child.suspend()
         wait_until(lambda: child.status() == psutil.STATUS_STOPPED)
         try:

@@ -14,7 +14,7 @@ from msgspec import structs
 from tests.support.assignments import ATTACK, BEST_ATTACK, Assigned
 from tests.support.endless_job import Endless
 from tests.support.http_client import fetch
-from tests.support.jobs import ENTRIES, LONG, ROW, wait_until
+from tests.support.jobs import ENTRIES, LONG, ROW, wait_until, workers_of
 from tests.support.server import Server
 from webapp.runs.jobs import InspectNode
 from webapp.runs.replay import pack
@@ -50,7 +50,7 @@ def test_a_hand_in_gets_past_slow_jobs_from_its_own_address(tmp_path: Path) -> N
 
         def children_of_strangers() -> list[psutil.Process]:
             # Those of classes have the server's own priority.
-            return [child for child in server_process.children() if child.nice() > server_process.nice()]
+            return [child for child in workers_of(server.pid) if child.nice() > server_process.nice()]
 
         wait_until(lambda: len(children_of_strangers()) == 2)
         # Now they take forever, on any computer.

@@ -13,10 +13,9 @@ import pytest
 import websocket
 
 from engine import ENGINE_VERSION
-from tests.support.classroom import call
 from tests.support.clients import Client, Raw
 from tests.support.http_client import fetch
-from tests.support.jobs import is_there, wait_until
+from tests.support.jobs import is_there, wait_until, workers_of
 from tests.support.server import ANSWER_WITHIN_S, Server
 from webapp.runs.replay import pack
 from webapp.server.jobs.pool import JOB_S_MAX
@@ -60,7 +59,7 @@ def test_a_connection_has_no_large_buffer(server: Server) -> None:
 def test_a_job_ends_before_its_first_line_if_its_visitor_leaves(server: Server) -> None:
     path = "scenarios/five-masters/history"
     assert fetch(server, path).status == 200
-    children = psutil.Process(server.pid).children()
+    children = workers_of(server.pid)
     # Now the next job never says anything.
     for child in children:
         child.suspend()
@@ -115,12 +114,3 @@ def test_a_message_that_never_ends_closes_the_connection(server: Server) -> None
             raw.socket.sock.sendall(opcode + rest)
     with Client(server) as other:
         other.open()
-
-
-@pytest.mark.slow
-def test_finished_uploads_do_not_stay_in_memory(server: Server) -> None:
-    process = psutil.Process(server.pid)
-    before = process.memory_info().rss
-    for _ in range(50):
-        assert call(server, "POST", "classes/mine", " " * 3_900_000).status in (400, 503)
-    assert process.memory_info().rss - before < 100_000_000

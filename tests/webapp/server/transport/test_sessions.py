@@ -18,7 +18,7 @@ from tests.support.classroom import new_class
 from tests.support.clients import Client, Raw
 from tests.support.connections import idle_processor
 from tests.support.floods import frame
-from tests.support.jobs import wait_until
+from tests.support.jobs import wait_until, workers_of
 from tests.support.server import Server
 from webapp.server import CONNECTION
 from webapp.server.limits.rates import Limits
@@ -128,7 +128,7 @@ def test_requests_that_wait_for_long_get_their_answers(tmp_path: Path, async_mod
             teacher.ask("enter", {"token": known.token})
         # One request waits for the child process that has checked the chapter, and the other waits for that request.
         with ExitStack() as frozen:
-            for child in psutil.Process(server.pid).children():
+            for child in workers_of(server.pid):
                 child.suspend()
                 frozen.callback(child.resume)
             answers = [threads.submit(teacher.ask, "class", challenge) for teacher in (by_websocket, by_polling)]
