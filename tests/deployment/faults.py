@@ -1,16 +1,8 @@
-"""Stop each part of a site with two workers while people use it.
+"""Stop each part of a site with two workers while people use it."""
 
-``python -m tests.deployment.faults --rounds 10`` prints how long the worst interruption was for each fault.
-"""
-
-import argparse
-import tempfile
 import time
-from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from functools import partial
-from itertools import batched
-from pathlib import Path
 from typing import Any
 
 from tests.support.deployment.line import new_room
@@ -21,8 +13,6 @@ from tests.support.deployment.visitors import Visitor
 SETTLED_WITHIN_S = 120.0
 # Each command changes its room, so without faults, viewers get news this often.
 ACTS_EVERY_S = 0.25
-# All visitors have one address. About 2,000 commands in each room would use up its share of a worker's memory.
-ROUNDS_PER_DRILL = 5
 
 
 class Drill:
@@ -35,7 +25,6 @@ class Drill:
     def __init__(self, site: TwoWorkers, rooms: int = 2) -> None:
         self.site = site
         self.visitors: list[Visitor] = []
-        self.silences: list[tuple[str, float]] = []
         for sign in "ab":
             for number in range(rooms):
                 room = new_room(site, sign, seed=number)
@@ -89,7 +78,6 @@ class Drill:
         self.until(lambda: all(visitor.heard[-1] > happened + then_s for visitor in self.visitors))
         now = time.monotonic()
         silence_s = max(visitor.silence_s(began, now) for visitor in self.visitors)
-        self.silences.append((name, silence_s))
         print(f"{name}: the longest interruption was {silence_s:.2f} s", flush=True)
         return silence_s
 
@@ -129,14 +117,6 @@ class Drill:
         """Change the routes. Everyone reconnects, and brings the rooms along."""
         self.site.proxy.reload(self.site.routed(all_to_b=all_to_b))
 
-    def round(self) -> None:
-        for sign in "ab":
-            self.suffer(f"worker {sign} is killed", lambda sign=sign: self.kill(sign))
-            self.suffer(f"worker {sign} is back", lambda sign=sign: self.bring_back(sign))
-        self.suffer("PostgreSQL restarts", self.site.postgres.restart)
-        self.suffer("all is routed to b", lambda: self.route(all_to_b=True))
-        self.suffer("and back", lambda: self.route(all_to_b=False))
-
     # The end
 
     def end(self) -> int:
@@ -150,34 +130,3 @@ class Drill:
             visitor.leave()
         with self.site.store() as store:
             return check_rooms(store, self.visitors)
-
-
-def run_rounds(site: TwoWorkers, numbers: Iterable[int]) -> None:
-    """Run these rounds with new rooms, check their logs, and print the figures."""
-    drill = Drill(site, rooms=5)
-    for number in numbers:
-        print(f"Round {number}", flush=True)
-        drill.round()
-    commands = drill.end()
-    refusals = sum((visitor.refusals for visitor in drill.visitors), Counter[str]())
-    accepted = sum(len(visitor.promises) for visitor in drill.visitors)
-    doubtful = sum(len(visitor.doubtful) for visitor in drill.visitors)
-    worst_s = max(silence_s for _, silence_s in drill.silences)
-    print(f"{accepted} commands were accepted, and are in the logs, which have {commands}.")
-    print(f"To {doubtful} no answer came.")
-    print(f"Refused: {dict(refusals)}. Longest silence: {worst_s:.2f} s.")
-
-
-def main(arguments: list[str] | None = None) -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--rounds", type=int, default=10)
-    rounds = parser.parse_args(arguments).rounds
-    with tempfile.TemporaryDirectory() as folder, TwoWorkers(Path(folder)).running() as site:
-        for numbers in batched(range(1, rounds + 1), ROUNDS_PER_DRILL, strict=False):
-            run_rounds(site, numbers)
-        for worker in site.workers.values():
-            assert "Traceback" not in worker.errors, worker.errors
-
-
-if __name__ == "__main__":
-    main()

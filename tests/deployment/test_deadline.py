@@ -13,6 +13,7 @@ from tests.support.classroom import Person, new_class
 from tests.support.server import Server
 
 STUDENTS = 300
+HAND_INS_WITHIN_S = 15
 # As in static/js/learner/hand_in.js.
 RETRY_S = 2
 # On a busy machine. A class that had to wait for the replays would take much longer.
@@ -20,8 +21,7 @@ ANSWER_WITHIN_S = 2
 
 
 @pytest.mark.release("workers")
-@pytest.mark.parametrize("within_s", [15, 60])
-def test_every_hand_in_with_a_receipt_is_there(tmp_path: Path, within_s: int) -> None:
+def test_every_hand_in_with_a_receipt_is_there(tmp_path: Path) -> None:
     proofs = {LESSON: log_proof(*puzzle()), ATTACK: BEST_ATTACK}
     with Server(tmp_path) as server:
         assigned, live = Assigned(server), new_class(server)
@@ -30,7 +30,7 @@ def test_every_hand_in_with_a_receipt_is_there(tmp_path: Path, within_s: int) ->
         receipts: dict[str, tuple[str, str]] = {}
 
         def hand_in(number: int) -> None:
-            time.sleep(max(0, start_s + within_s * number / STUDENTS - time.monotonic()))
+            time.sleep(max(0, start_s + HAND_INS_WITHIN_S * number / STUDENTS - time.monotonic()))
             key = list(proofs)[number % 2]
             while time.monotonic() < start_s + 120:
                 with suppress(OSError, HTTPException):

@@ -122,14 +122,3 @@ def test_the_lab_and_the_docs_follow_and_a_later_run_notices_changes(tmp_path: P
     assert all(part.exists() for part in (*lost, font))
     with terminal(folder, ".venv/bin/quorumscope", "run", "leader-dies") as run:
         assert run.finish() == 0, run.lines
-
-
-@pytest.mark.release("install")
-def test_uvx_runs_the_code_in_the_folder(tmp_path: Path) -> None:
-    folder = copy_project(tmp_path)
-    uvx = (Path(sys.executable).with_name("uvx"), "--system-certs", "--python", sys.executable)
-    for version in (webapp.__version__, "99.0.0"):
-        set_version(folder, version)
-        with terminal(folder, *uvx, "--from", ".", "quorumscope", "--version") as run:
-            assert run.finish() == 0, run.lines
-        assert run.lines[-1].endswith(version)

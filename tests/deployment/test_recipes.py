@@ -95,7 +95,7 @@ def backup_of_clone() -> str:
 
 
 # test_two_workers.py runs the systemd recipe's command.
-@pytest.mark.slow
+@pytest.mark.release("systemd")
 @pytest.mark.parametrize("script", [backup_of_container, backup_of_clone])
 def test_the_nightly_backup_of_a_running_site_can_be_restored(script: Callable[[], str], tmp_path: Path) -> None:
     settings_file = tmp_path / "quorumscope.env"
@@ -118,12 +118,17 @@ def test_the_image_contains_only_existing_files() -> None:
         assert (root / name).exists(), name
 
 
+@pytest.mark.release("systemd")
 def test_the_compose_file_is_valid() -> None:
     file = RECIPES / "compose.yaml"
     # The tool includes the official schema.
     command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", "vendor.compose-spec", str(file)]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_the_compose_file_fits_the_other_recipes() -> None:
+    file = RECIPES / "compose.yaml"
     compose = yaml.safe_load(file.read_text())
     site, caddy = compose["services"]["quorumscope"], compose["services"]["caddy"]
     build = site["build"]

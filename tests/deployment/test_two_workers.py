@@ -78,6 +78,7 @@ def test_the_doctor_finds_no_problems(site: TwoWorkers) -> None:
     assert site.diagnose(site.workers["b"]) == {"OK"}
 
 
+@pytest.mark.release("workers")
 def test_the_nightly_backup_has_the_rooms_of_both_workers(site: TwoWorkers, tmp_path: Path) -> None:
     rooms = [new_room(site, sign, seed=1) for sign in "ab"]
     settings_file = tmp_path / "quorumscope.env"
@@ -106,11 +107,17 @@ def test_the_wrong_worker_refuses_a_projector(site: TwoWorkers) -> None:
         assert wrong.ask("enter", {"token": projector})["error"]["code"] == "wrong_worker"
 
 
+def test_no_command_is_lost_if_a_worker_is_killed_or_the_database_restarts(site: TwoWorkers) -> None:
+    drill = Drill(site, rooms=1)
+    drill.suffer("worker a is killed", lambda: drill.kill("a"))
+    drill.suffer("worker a is back", lambda: drill.bring_back("a"))
+    drill.suffer("PostgreSQL restarts", site.postgres.restart)
+    assert drill.end() > 9
+
+
 @pytest.mark.browser
-@pytest.mark.parametrize("faults", [2, pytest.param(5, marks=pytest.mark.release("workers"))])
-def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
-    site: TwoWorkers, browser: Browser, faults: int
-) -> None:
+@pytest.mark.release("workers")
+def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(site: TwoWorkers, browser: Browser) -> None:
     drill = Drill(site, rooms=1)
     room = next(visitor.room for visitor in drill.visitors if visitor.room.startswith("a"))
     context = browser.new_context(ignore_https_errors=True)
@@ -130,7 +137,7 @@ def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
         ("all is routed to b", lambda: drill.route(all_to_b=True)),
         ("and back", lambda: drill.route(all_to_b=False)),
     ]
-    for name, fault in all_faults[:faults]:
+    for name, fault in all_faults:
         drill.suffer(name, fault)
         # The pages still get news, like all viewers.
         for page in (sandbox, projector):
@@ -138,7 +145,7 @@ def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
             assert before
             drill.until(lambda page=page, before=before: page.evaluate(SEEN) not in (before, None))
     context.close()
-    assert drill.end() > 9 * faults
+    assert drill.end() > 9 * len(all_faults)
 
 
 class Homework:
@@ -181,6 +188,7 @@ class Homework:
             return SqlOwnership(classes, store.database, store.owner, store.clock_ns).owner_of(self.class_id)
 
 
+@pytest.mark.release("workers")
 def test_hand_ins_and_the_projector_work_from_the_moment_their_worker_is_killed(site: TwoWorkers) -> None:
     homework = Homework(site)
     projector = homework.visit(as_teacher=False)

@@ -52,13 +52,11 @@ def run(*command: str | Path, cwd: Path, env: dict[str, str] | None = None) -> s
     return done.stdout
 
 
-@pytest.fixture(scope="module", params=["fetched before", "to fetch"])
-def checkout(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Copy this checkout, with its browser libraries, or so that the build has to fetch them."""
+@pytest.fixture(scope="module")
+def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Copy this checkout without its browser libraries, so that the build has to fetch them."""
     checkout = copy_project(tmp_path_factory.mktemp("checkout"))
     assert not (checkout / "static" / "vendor").exists()
-    if request.param == "fetched before":
-        shutil.copytree(ROOT / "static" / "vendor", checkout / "static" / "vendor")
     return checkout
 
 
@@ -123,13 +121,11 @@ def test_the_same_source_gives_the_same_wheel(checkout: Path, wheel: Path, tmp_p
 
 
 @pytest.mark.release("install")
-@pytest.mark.parametrize("checkout", ["fetched before"], indirect=True)
 def test_the_wheel_passes_the_smoke_test(installed: Path, tmp_path: Path) -> None:
     run(installed / "python", "-P", SMOKE, cwd=tmp_path)
 
 
 @pytest.mark.release("wine")
-@pytest.mark.parametrize("checkout", ["fetched before"], indirect=True)
 def test_the_wheel_passes_the_smoke_test_under_wine(wheel: Path, tmp_path: Path) -> None:
     with closing(Wine(tmp_path)) as wine:
         print(wine.run(wine.install(wheel), "-P", SMOKE))
@@ -204,15 +200,12 @@ def test_the_lab_needs_only_the_wheel_also_after_a_restore(installed: Path, brow
 
 def test_no_file_contains_a_registry_or_a_local_path() -> None:
     hosts = ["registry." + "npmjs", "npmjs" + ".com", "pypi" + ".org", "pythonhosted" + ".org", "debian" + ".org"]
-    homes = r"(?<![\w./-])/(?:home|root|tmp|Users|work)/"
-    forbidden = re.compile("|".join([*map(re.escape, hosts), homes]))
-
-    found = [
-        f"{file}:{number}: {line.strip()[:100]}"
-        for file in project_files()
-        for number, line in enumerate((ROOT / file).read_text(errors="replace").splitlines(), 1)
-        if forbidden.search(line)
-    ]
+    homes = re.compile(r"/(?<![\w./-]/)(?:home|root|tmp|Users|work)/")
+    found = []
+    for file in project_files():
+        text = (ROOT / file).read_text(errors="replace")
+        found += [f"{file}: {host}" for host in hosts if host in text]
+        found += [f"{file}: {home}" for home in homes.findall(text)]
     assert found == []
 
 
@@ -260,16 +253,12 @@ def _locked(file: str) -> set[tuple[str, str]]:
     return set(re.findall(r"^([\w.-]+)==(\S+)", (ROOT / "requirements" / f"{file}.txt").read_text(), re.M))
 
 
-@pytest.mark.slow
+@pytest.mark.release("install")
 def test_every_imported_package_is_declared() -> None:
     names_of = packages_distributions()
-    for folders, groups in (PACKAGES, ()), (("tests",), ("build", "test")):
-        declared = {
-            canonicalize_name(requirement.name)
-            for requirement in _declared("all", "build-site", "images", groups=groups)
-        }
-        for package in _imported(*folders):
-            assert declared & set(map(canonicalize_name, names_of[package])), f"{package} isn't in pyproject.toml"
+    declared = {canonicalize_name(requirement.name) for requirement in _declared("all", "build-site", "images")}
+    for package in _imported(*PACKAGES):
+        assert declared & set(map(canonicalize_name, names_of[package])), f"{package} isn't in pyproject.toml"
 
 
 @pytest.mark.parametrize(

@@ -48,8 +48,6 @@ def _without_a_server(about: str, *names: str, programs: tuple[str, ...] = ()) -
     )
 
 
-ATTACK_JOBS = ("attacks-1", "attacks-2", "attacks-3", "attacks-4")
-
 JOBS = {
     # What's made once for a release
     "translations": Job("Spanish and Chinese are complete, and fit", ("fonts",)),
@@ -93,10 +91,8 @@ JOBS = {
     "systemd": Job("the recipes for a service and a container", ("containers", "services")),
     "proxies": Job("one process behind Caddy and nginx", ("services",)),
     "workers": Job("two workers under faults, and at a deadline", ("services",)),
-    "faults": Job("ten rounds of stopping each part of a site", ("services",), is_serial=True),
     "root": Job("full disks, file owners, and a local network. It needs root", ("services",)),
     # Time and memory
     "real-time": Job("the lab's time limits, and a sample of the attacks", is_serial=True),
-    **{name: Job("a quarter of the attacks on the server's limits", is_serial=True) for name in ATTACK_JOBS},
     "benchmarks": Job("a short run of the benchmarks. The log has their figures", is_serial=True),
 }

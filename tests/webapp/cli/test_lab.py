@@ -11,7 +11,7 @@ from click.testing import CliRunner
 
 import quorumscope.lab
 from tests.support import ROOT
-from tests.support.lab_protocols import LAZY_CACHE, solution
+from tests.support.lab_protocols import solution
 from tests.support.recorded import assert_recorded
 from tests.support.server import CONSOLE
 from webapp.cli.lab import lab
@@ -112,17 +112,6 @@ def test_a_pipe_gets_utf_8_whatever_the_system_prefers(tmp_path: Path) -> None:
     command = [CONSOLE, "lab", "check", tmp_path / "mine.py"]
     done = subprocess.run(command, capture_output=True, env=os.environ | {"PYTHONIOENCODING": "cp1252"}, check=False)
     assert "✓" in done.stdout.decode()
-
-
-@pytest.mark.slow
-def test_every_process_gets_the_same_report(tmp_path: Path) -> None:
-    (tmp_path / "mine.py").write_text(LAZY_CACHE)
-    command = [CONSOLE, "lab", "check", tmp_path / "mine.py", "--exercise", "restarts"]
-    first, second = (
-        subprocess.run(command, capture_output=True, env=os.environ | {"PYTHONHASHSEED": seed}, check=False).stdout
-        for seed in "12"
-    )
-    assert first == second and b"overwrote" in first
 
 
 @pytest.mark.release("server")

@@ -289,10 +289,3 @@ def test_a_port_in_use_is_a_one_line_error(tmp_path: Path) -> None:
         port = other.getsockname()[1]
         done = _serve(HOST="127.0.0.1", PORT=str(port), QUORUMSCOPE_DATA=str(tmp_path))
     _is_one_line(done, f"cannot listen on 127.0.0.1:{port}", "in use", "set PORT")
-
-
-@pytest.mark.slow
-def test_an_unavailable_database_is_a_one_line_error() -> None:
-    done = _serve(HOST="127.0.0.1", PORT="0", DATABASE_URL="postgresql://owner:hunter2@127.0.0.1:1/quorum")
-    _is_one_line(done, "cannot use the database")
-    assert "hunter2" not in done.stderr

@@ -134,8 +134,10 @@ def test_our_own_crash_is_not_a_verdict(monkeypatch: pytest.MonkeyPatch, error: 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", ["run sleeping-node --digest", "find"])
-@pytest.mark.parametrize("mistake", ["self.out.sned(", "__import__('sys').exit(0); self.out.send("])
+@pytest.mark.parametrize(
+    ("command", "mistake"),
+    [("run sleeping-node --digest", "self.out.sned("), ("find", "__import__('sys').exit(0); self.out.send(")],
+)
 def test_a_protocol_that_crashes_is_not_a_verdict(command: str, mistake: str) -> None:
     code = CHAIN.read_text(encoding="utf-8")
     Path("mine.py").write_text(code.replace("self.out.send(", mistake), encoding="utf-8")
@@ -159,7 +161,7 @@ def test_a_file_that_takes_too_long_is_unknown() -> None:
     assert run("lab check endless.py --exercise 1 --seconds 1").exit_code == 3
 
 
-@pytest.mark.slow
+@pytest.mark.release("server")
 def test_ctrl_c_stops_the_processes_of_a_folder() -> None:
     arguments = [CONSOLE, "lab", "check", ".", "--exercise", "1"]
     # A background job ignores SIGINT, and would pass that on.

@@ -6,9 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from engine import ENGINE_VERSION
 from tests.support.next_version import NextVersion
+from tests.support.rooms import Site
 from tests.support.server import CONSOLE, Server
-from tests.support.stability import KEEP_ALL, TERM, TERM_SITE, create_database
+from tests.support.stability import TERM, TERM_SITE, create_database
+from webapp.store.log_store import RoomRow
 from webapp.store.opening import open_file
 
 
@@ -53,9 +56,9 @@ def test_doctor_names_a_teachers_own_items_that_no_longer_work(tmp_path: Path) -
     assert sorted(broken) == ["challenge", "lesson"]
 
 
-@pytest.mark.slow
-def test_the_servers_log_counts_the_runs_from_another_engine(tmp_path: Path) -> None:
-    create_database(tmp_path, TERM)
-    with Server(tmp_path, **KEEP_ALL, **NextVersion(tmp_path / "later").with_new_engine().settings) as server:
+def test_the_servers_log_counts_the_runs_from_another_engine(site: Site, tmp_path: Path) -> None:
+    for room, version in (("older", ENGINE_VERSION - 1), ("same", ENGINE_VERSION), ("newer", ENGINE_VERSION + 1)):
+        site.store.create(RoomRow(room, version, "five-masters", 1))
+    with Server(tmp_path) as server:
         pass
-    assert "info other_engine runs=10\n" in server.errors
+    assert "info other_engine runs=2\n" in server.errors

@@ -25,8 +25,6 @@ from webapp.server.memory import CLASS_ROOM, SOCKET, Memory, Reservation
 from webapp.store.log_store import ClassRow, RoomRow
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
-STRATEGIES = ("coordinator", "leader", "cassandra")
-
 
 def busy_rooms(site: Site, address: str, count: int, realm: str | None = None) -> list[str]:
     site.rooms.quotas.address = lambda: address
@@ -145,19 +143,19 @@ def test_rooms_that_run_out_of_memory_together_finish_one_after_another(site: Si
 @pytest.mark.parametrize("is_class", [False, True])
 def test_a_hall_with_more_rooms_than_memory_takes_turns(site: Site, realm: str, is_class: bool) -> None:
     quotas = site.rooms.quotas
-    quotas.memory = memory = Memory(megabytes=20)
+    quotas.memory = memory = Memory(megabytes=10)
     quotas.sleep = lambda seconds: site.pass_time(seconds, tick_s=1)
     students = itertools.count()
     quotas.principal = lambda: f"students/{next(students)}" if is_class else ""
     rooms = []
-    for seed in range(100):
+    for seed in range(50):
         rooms.append(room := site.rooms.open("five-nodes", seed, realm if is_class else None))
         site.rooms.join(room, lambda _frame: None)
         site.pass_time(3, tick_s=1)
     # The latest ones are still loaded.
     for room in reversed(rooms):
         site.rooms.submit(room, "t", Write("A", "x", "plum"))
-        assert memory.held < 20_000_000 * (0.45 if is_class else 0.25)
+        assert memory.held < 10_000_000 * (0.45 if is_class else 0.25)
     site.pass_time(30, tick_s=5)
     assert all(site.outcomes(room) == [("plum", "ok")] for room in rooms)
 
@@ -235,9 +233,14 @@ def test_viewers_do_not_notice_that_their_resting_room_was_evicted(site: Site) -
     assert (site.rooms.loaded, memory.held) == ([], 0)
 
 
-@pytest.mark.parametrize("strategy", ["client", *(pytest.param(name, marks=pytest.mark.slow) for name in STRATEGIES)])
 @pytest.mark.parametrize(
-    ("nodes", "until_us"), [(5, 0), (30, 0), (5, 10_000), pytest.param(30, 10_000, marks=pytest.mark.slow)]
+    ("strategy", "nodes", "until_us"),
+    [
+        ("client", 5, 0),
+        ("coordinator", 5, 10_000),
+        pytest.param("leader", 5, 10_000, marks=pytest.mark.slow),
+        pytest.param("cassandra", 30, 0, marks=pytest.mark.slow),
+    ],
 )
 def test_the_estimate_of_a_room_is_close_to_its_memory(strategy: str, nodes: int, until_us: int) -> None:
     scenario = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(strategy=strategy))

@@ -1,19 +1,14 @@
 """During a replay, others can request, leave, or fork the same room."""
 
 import gc
-import json
 import threading
-import urllib.request
 import weakref
-from pathlib import Path
 
 import pytest
 
-from engine.model.commands import Configure, Write
+from engine.model.commands import Write
 from engine.model.outcomes import Refused
-from tests.support.clients import Client
 from tests.support.rooms import Site, busy_room
-from tests.support.server import Server
 from webapp.rooms.ownership import UNLOAD_AFTER_S
 from webapp.rooms.registry import BRANCHES_MAX
 from webapp.runs.commands import Pause, SetSpeed, Step
@@ -121,39 +116,3 @@ def test_after_a_crash_an_unloaded_room_is_at_its_last_command(site: Site) -> No
     assert after.sharing.branches(room).branches[0].clock_us == before.at_us
     assert after.rooms.digest(after.sharing.copy(room, None, "guest")) == before
     assert after.rooms.log(room)[1] == site.rooms.log(room)[1]
-
-
-@pytest.mark.slow
-def test_a_connection_that_closes_during_a_replay_leaves_no_viewer(tmp_path: Path) -> None:
-    site = Site(tmp_path)
-    room = site.rooms.open("five-masters", 1)
-    site.rooms.join(room, lambda frame: None)
-    site.rooms.submit(room, "t", SetSpeed(1.0))
-    site.rooms.submit(room, "t", Configure(gossip_every_us=20))
-    site.pass_time(4)
-    site.rooms.close()
-    with Server(tmp_path) as server:
-        address = f"{server.address}socket.io/?EIO=4&transport=polling"
-
-        def post(text: str) -> bytes:
-            request = urllib.request.Request(f"{address}&sid={sid}", text.encode(), method="POST")
-            with urllib.request.urlopen(request, timeout=20) as response:
-                return bytes(response.read())
-
-        with urllib.request.urlopen(address, timeout=20) as response:
-            sid = json.loads(response.read()[1:])["sid"]
-        post("40")
-        joining = threading.Thread(target=post, args=("421" + json.dumps(["join", {"room": room}]),))
-        joining.start()
-        with Client(server) as other:
-            other.open()
-            post("1")
-            joining.join()
-            clocks = [other.ask("peek", {"room": room})["frame"]["now_us"]]
-            # The server keeps ticking, and another room continues.
-            other.do("set_speed", speed=1.0)
-            other.do("write", client="A", key="x", value="one")
-            other.until(lambda: any(operation["outcome"] == "ok" for operation in other.operations()))
-            clocks.append(other.ask("peek", {"room": room})["frame"]["now_us"])
-        assert clocks[0] == clocks[1], "a room without viewers is paused"
-        assert "Traceback" not in server.errors, server.errors

@@ -257,12 +257,11 @@ def test_pages_load_less_history_after_much_traffic_and_none_in_a_class(site: Si
     assert site.keyframe(running(site, "class")).history == "none"
 
 
-def fast_forward(site: Site, realm: str | None, *, is_compared: bool) -> list[Frame]:
+def fast_forward(site: Site, realm: str | None) -> list[Frame]:
     """Return the frames of a fast-forward with a crash, a pause, and a latecomer, and those of the next beats."""
     room = running(site, realm)
     site.rooms.submit(room, "t", Configure(w=1, r=1))
-    if is_compared:
-        site.rooms.submit(room, "t", LEADER)
+    site.rooms.submit(room, "t", LEADER)
     site.pass_time(6)
     for command in (Traffic("fast"), Crash("n2"), Pause(), RunClock()):
         site.rooms.submit(room, "t", command)
@@ -286,12 +285,15 @@ def test_a_class_sees_the_last_write_and_read_if_a_fast_forward_is_paused(site: 
         assert seen[operation] == truth[operation]
 
 
-@pytest.mark.parametrize("side", ["changes", pytest.param("comparison", marks=pytest.mark.slow)])
-def test_a_class_gets_a_summary_of_a_fast_forward(tmp_path: Path, side: str) -> None:
-    is_compared = side == "comparison"
-    whole = fast_forward(Site(tmp_path / "sandbox"), None, is_compared=is_compared)
-    summed_up = fast_forward(Site(tmp_path / "class"), "class", is_compared=is_compared)
+@pytest.mark.slow
+def test_a_class_gets_a_summary_of_a_fast_forward(tmp_path: Path) -> None:
+    whole = fast_forward(Site(tmp_path / "sandbox"), None)
+    summed_up = fast_forward(Site(tmp_path / "class"), "class")
+    for side in ("changes", "comparison"):
+        check_summary(whole, summed_up, side)
 
+
+def check_summary(whole: list[Frame], summed_up: list[Frame], side: str) -> None:
     def changes_in(frames: list[Frame]) -> list[Change]:
         return [change for frame in frames if not frame.is_keyframe for change in getattr(frame, side) or ()]
 

@@ -8,6 +8,7 @@ import pytest
 from engine import ENGINE_VERSION
 from engine.model.commands import Configure, Gossip, Read, Write
 from engine.model.units import MS
+from tests.support.seeds import each_seed
 from webapp.runs.commands import Compare
 from webapp.runs.replay import CommonPrefix, never_yield, replay
 from webapp.runs.run import Run
@@ -30,7 +31,7 @@ def state(run: Run) -> object:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(5))
+@each_seed(1, fuzz=3)
 def test_each_log_ends_as_if_it_were_replayed_alone(seed: int) -> None:
     rng, prefix = random.Random(seed), CommonPrefix()
     logs = [continued([], 6, rng)]

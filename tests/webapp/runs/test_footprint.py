@@ -13,8 +13,6 @@ LOG_BYTES_PER_BEAT_MAX = 350
 # Each link gets its random streams when it's first used. With many nodes, that takes over a thousand beats.
 STREAM_BYTES = 650
 
-QUICK = ("cut-small-quorums",)
-
 
 def smallest_size(run: Run, beats: range) -> int:
     """Return the real size after forgetting. Check the estimate after each beat."""
@@ -26,13 +24,8 @@ def smallest_size(run: Run, beats: range) -> int:
     return min(sizes)
 
 
-@pytest.mark.parametrize(
-    "situation",
-    [
-        pytest.param(name, marks=pytest.mark.slow if name in QUICK else pytest.mark.release("benchmarks"))
-        for name in SITUATIONS
-    ],
-)
+@pytest.mark.release("benchmarks")
+@pytest.mark.parametrize("situation", SITUATIONS)
 def test_the_size_levels_off(situation: str) -> None:
     run_to_beat(running(situation), 20)  # This fills caches.
     with tracing():

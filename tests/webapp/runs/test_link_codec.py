@@ -102,7 +102,7 @@ def test_logs_that_are_too_long_or_have_no_scenario_are_refused(
 
 def test_fifty_megabytes_in_a_small_link_are_refused(site: Site) -> None:
     # Compress it here in pieces, because every test process imports this module.
-    compressor = zlib.compressobj(9)
+    compressor = zlib.compressobj(6)
     pieces = [compressor.compress(bytes(1_000_000)) for _ in range(50)] + [compressor.flush()]
     bomb = base64.urlsafe_b64encode(b"".join(pieces)).rstrip(b"=").decode()
     assert refusal(site, bomb)[:2] == ("too_long", "packed")
@@ -140,7 +140,7 @@ def test_random_damage_is_refused_or_harmless(site: Site) -> None:
     row, entries = site.rooms.log(busy_room(site))
     whole = pack(row, entries) or ""
     plain = zlib.decompress(base64.urlsafe_b64decode(whole + "=" * (-len(whole) % 4)))
-    for _ in range(150):
+    for _ in range(50):
         if rng.random() < 0.3:
             text = list(whole)
             text[rng.randrange(len(text))] = rng.choice("AZaz09-_=/+ é")

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import msgspec
 import pytest
+from click.testing import CliRunner
 from msgspec.structs import replace
 
 from engine import ENGINE_VERSION, SCENARIOS
@@ -15,6 +16,7 @@ from engine.model.commands import Configure, Crash, Read, Write
 from engine.model.outcomes import Refused
 from tests.support.rooms import Site, busy_room
 from tests.support.server import CONSOLE
+from webapp.cli import main
 from webapp.lessons.lesson import begins_us, built_in
 from webapp.rooms.ownership import UNLOAD_AFTER_S
 from webapp.runs.commands import Compare, RoomCommand
@@ -28,13 +30,9 @@ HASH_SEEDS = ("0", "4294967295")
 LESSONS = built_in()
 
 
-def shell(*arguments: str, hash_seed: str = "0", data: Path | None = None) -> subprocess.CompletedProcess[str]:
-    environment = os.environ | {"PYTHONHASHSEED": hash_seed}
-    if data:
-        environment["QUORUMSCOPE_DATA"] = str(data)
-    return subprocess.run(
-        [str(CONSOLE), *arguments], env=environment, capture_output=True, text=True, timeout=60, check=False
-    )
+def digest_in_another_process(log: Path) -> str:
+    environment = os.environ | {"PYTHONHASHSEED": HASH_SEEDS[-1]}
+    return subprocess.check_output([CONSOLE, "run", log, "--digest"], env=environment, text=True).strip()
 
 
 # Run every scenario and print its digest.
@@ -78,12 +76,11 @@ def test_a_log_has_the_same_digest_live_and_in_every_process(site: Site, tmp_pat
     room = busy_room(site)
     live = site.rooms.owned[room].run.first.simulation
     site.rooms.close()
-    done = shell("export", room, data=tmp_path)
+    done = CliRunner().invoke(main, ["export", room], env={"QUORUMSCOPE_DATA": str(tmp_path)})
     log = tmp_path / "room.jsonl"
     log.write_text(done.stdout)
     assert len(done.stdout.splitlines()) > 80
-    for seed in HASH_SEEDS:
-        assert shell("run", str(log), "--digest", hash_seed=seed).stdout.strip() == live.digest()
+    assert digest_in_another_process(log) == live.digest()
 
 
 def test_a_replay_gives_the_changes_that_were_sent(site: Site) -> None:
@@ -156,7 +153,6 @@ def test_an_owner_is_refused_if_another_process_has_continued_the_log(site: Site
     assert [entry.seq for entry in site.store.entries(room)] == [1, 2]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "expected"),
     [
@@ -170,8 +166,8 @@ def test_an_owner_is_refused_if_another_process_has_continued_the_log(site: Site
 def test_invalid_input_is_a_one_line_error_with_exit_code_2(
     tmp_path: Path, arguments: list[str], expected: str
 ) -> None:
-    done = shell(*arguments, data=tmp_path / "none")
-    assert done.returncode == 2
+    done = CliRunner().invoke(main, arguments, env={"QUORUMSCOPE_DATA": str(tmp_path / "none")})
+    assert done.exit_code == 2
     assert expected in done.stderr.splitlines()[-1]
     assert "Traceback" not in done.stderr
 
@@ -183,8 +179,8 @@ def test_a_damaged_log_file_is_refused_with_the_line(site: Site, tmp_path: Path)
     for broken, where in ((lines[:3] + lines[4:], "line 4"), ([*lines[:5], b"{\n"], "line 6")):
         file = tmp_path / "broken.jsonl"
         file.write_bytes(b"".join(broken))
-        done = shell("run", str(file), "--digest")
-        assert done.returncode == 2
+        done = CliRunner().invoke(main, ["run", str(file), "--digest"])
+        assert done.exit_code == 2
         assert where in done.stderr
 
 

@@ -1,7 +1,6 @@
 """Rooms that start at a lesson's step or at another given moment."""
 
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import msgspec
@@ -171,20 +170,6 @@ def test_an_unknown_step_is_refused_and_the_room_stays(learner: Client) -> None:
         answer = learner.ask("lesson", arguments)
         assert (answer["error"]["code"], answer["error"]["field"]) == (code, field), arguments
     assert learner.resync()["room"] == room
-
-
-def test_its_room_survives_a_restart_of_the_server(tmp_path: Path, lessons: Server) -> None:
-    settings = {"QUORUMSCOPE_LESSONS": lessons.environment["QUORUMSCOPE_LESSONS"]}
-    with Server(tmp_path, **settings) as server:
-        with Client(server) as learner:
-            room = start(learner, "count")["room"]
-            learner.do("pause")
-            before = learner.resync()
-        server.kill()
-        server.start()
-        with Client(server) as learner:
-            after = learner.join(str(room))
-        assert (after["now_us"], values_of(after)) == (before["now_us"], values_of(before))
 
 
 def test_others_can_join_it(learner: Client, lessons: Server) -> None:

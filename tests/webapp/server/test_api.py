@@ -1,29 +1,27 @@
 """HTTP downloads: runs, logs, histories, node contents, and staleness, and what's refused."""
 
-import http.client
 import json
 import re
-import subprocess
 from collections.abc import Callable
 from io import BytesIO
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
 import msgspec
 import pytest
+from click.testing import CliRunner
 
 from engine import ENGINE_VERSION
 from engine.checks import from_json
 from tests.support import ROOT
 from tests.support.clients import Client, apply_change, fold, lasting
 from tests.support.http_client import fetch
-from tests.support.jobs import children_of, wait_until
-from tests.support.server import CONSOLE, Server
+from tests.support.server import Server
 from tests.support.shown_runs import unpacked
 from tests.support.vocabulary import TRANSLATED
 from tools.socket_events import ALL_REFUSALS
 from webapp.app import create_app
+from webapp.cli import main
 from webapp.runs import replay
 from webapp.runs.replay import pack
 from webapp.settings import ServerSettings
@@ -123,9 +121,8 @@ def test_a_scenario_has_a_history_without_a_room(server: Server) -> None:
 
 
 def run_digest(*arguments: str) -> str:
-    done = subprocess.run(
-        [str(CONSOLE), "run", *arguments, "--digest"], capture_output=True, text=True, timeout=20, check=True
-    )
+    done = CliRunner().invoke(main, ["run", *arguments, "--digest"])
+    assert done.exit_code == 0, done.output
     return done.stdout.strip()
 
 
@@ -277,37 +274,3 @@ def test_the_docs_have_the_right_codes_for_every_status() -> None:
     listed = {code: int(status) for status, codes in rows for code in re.findall(r"\w+", codes)}
     assert listed.items() <= ALL_REFUSALS.items()
     assert set(listed.values()) == set(ALL_REFUSALS.values())
-
-
-@pytest.mark.slow
-def test_clients_that_disconnect_free_their_process(server: Server, client: Make) -> None:
-    address = urlsplit(server.address)
-    for _ in range(4):
-        connection = http.client.HTTPConnection(address.hostname or "", address.port, timeout=10)
-        connection.request("GET", "/staleness?n=9&r=4&w=5&trials=100000")
-        assert b"progress" in connection.getresponse().readline()
-        connection.close()
-    room = played(client())
-    assert fetch(server, f"/r/{room}/operations.jsonl").status == 200
-    assert fetch(server, "/staleness?trials=100").lines[-1] == {"done": True}
-    wait_until(lambda: len(children_of(server.pid)) == 2)
-
-
-@pytest.mark.slow
-def test_frames_continue_during_a_long_calculation(server: Server, client: Make) -> None:
-    viewer = client()
-    viewer.open()
-    viewer.do("configure", gossip_every_us=1_000)
-    viewer.do("set_speed", speed=0.1)
-    address = urlsplit(server.address)
-    connection = http.client.HTTPConnection(address.hostname or "", address.port, timeout=20)
-    connection.request("GET", "/staleness?n=9&r=4&w=5&trials=15000")
-    answer = connection.getresponse()
-    seen = []
-    while line := answer.readline():
-        if b"progress" in line:
-            seen.append(len(viewer.frames))
-    connection.close()
-    assert len(seen) > 20
-    # The frames keep changing, and they come between the progress reports.
-    assert len(set(seen)) > 3

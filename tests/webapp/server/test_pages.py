@@ -288,7 +288,7 @@ def test_versioned_files_are_cached_forever_and_others_are_not(server: Server) -
     assert other.content == cached.content
 
 
-@pytest.mark.slow
+@pytest.mark.release("install")
 def test_a_changed_file_is_bundled_again_and_gets_a_new_address(tmp_path: Path) -> None:
     static = shutil.copytree(ROOT / "static", tmp_path / "static")
     bundles = shutil.copytree(bundles_of(static), tmp_path / "bundles" / bundles_of(static).name).parent

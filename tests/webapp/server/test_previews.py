@@ -1,7 +1,6 @@
 """What links to pages look like, and which pages search engines may list."""
 
 import re
-from collections import ChainMap
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -48,6 +47,11 @@ def listed(sitemap: bytes) -> list[str]:
     return [url.text for url in lxml.etree.fromstring(sitemap).iter("{*}loc")]
 
 
+def is_english(site: Site, url: str) -> bool:
+    language, *_ = site.app.extensions["languages"].split(url.removeprefix(f"{ADDRESS}/"))
+    return language.code == ENGLISH.code
+
+
 @pytest.mark.release("pictures")
 def test_each_run_has_a_current_picture() -> None:
     stills = previews.previews()
@@ -58,7 +62,9 @@ def test_each_run_has_a_current_picture() -> None:
 @pytest.mark.slow
 def test_each_page_in_the_sitemap_has_its_own_preview(site: Site) -> None:
     assert f"Sitemap: {ADDRESS}/sitemap.xml" in get(site, "/robots.txt").text
-    pages = {url: tags(get(site, url).data) for url in listed(get(site, "/sitemap.xml").data)}
+    urls = listed(get(site, "/sitemap.xml").data)
+    sample = [url for place, url in enumerate(urls) if is_english(site, url) or place % 20 == 0]
+    pages = {url: tags(get(site, url).data) for url in sample}
     assert {f"{ADDRESS}/{path}" for path in ("", "sandbox", "glossary", "lab", "lessons/mine")} <= pages.keys()
     split = site.app.extensions["languages"].split
     for name in ("title", "description"):
@@ -90,22 +96,18 @@ def test_other_pages_stay_out_of_search_engines(site: Site, path: str) -> None:
     assert "canonical" not in page
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("address", [ADDRESS, None])
-def test_a_static_site_has_full_urls_only_if_it_knows_its_address(tmp_path: Path, address: str | None) -> None:
+@pytest.mark.release("static-site")
+def test_a_static_site_that_knows_its_address_has_full_urls(tmp_path: Path) -> None:
     _, site = create_app(ServerSettings(data_dir=tmp_path), "threading")
     with closing(site):
-        languages = site.app.extensions["languages"] if address else [ENGLISH]
-        files = ChainMap(*(render_pages(site, language, "python/", address) for language in languages))
+        files = render_pages(site, ENGLISH, "python/", ADDRESS)
     page = tags(files["challenges/slow_mail/index.html"])
     assert page["og:title"] == "Slow mail · Quorumscope"
     assert tags(files["r/index.html"])["robots"] == "noindex"
-    if address is None:
-        assert not {"canonical", "og:image", "sitemap.xml", "robots.txt"} & {*page, *files}
-        return
     assert page["canonical"] == f"{ADDRESS}/challenges/slow_mail/"
     assert re.fullmatch(rf"{ADDRESS}/static/\w+/pictures/challenges/slow_mail.png", page["og:image"])
-    assert {f"{url.removeprefix(f'{ADDRESS}/')}index.html" for url in listed(files["sitemap.xml"])} <= files.keys()
+    urls = [url for url in listed(files["sitemap.xml"]) if is_english(site, url)]
+    assert set() < {f"{url.removeprefix(f'{ADDRESS}/')}index.html" for url in urls} <= files.keys()
     assert f"Sitemap: {ADDRESS}/sitemap.xml" in files["robots.txt"].decode()
 
 

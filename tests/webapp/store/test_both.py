@@ -197,16 +197,15 @@ def class_with_events(classes: SqlClassStore, name: str, sizes: list[int]) -> No
     classes.append_to_class(name, entries)
 
 
-@pytest.mark.parametrize(
-    ("after", "count", "seqs"),
-    [(0, 1, [1]), (0, 2, [1, 2]), (0, 9, [1, 2, 3]), (1, 9, [2, 3, 4]), (3, 9, [4]), (4, 9, [5, 6]), (6, 9, [])],
-)
-def test_a_batch_ends_at_its_count_or_a_million_characters(
-    classes: SqlClassStore, after: int, count: int, seqs: list[int]
-) -> None:
+def test_a_batch_ends_at_its_count_or_a_million_characters(classes: SqlClassStore) -> None:
     class_with_events(classes, "other", [1_000_000] * 3)
     class_with_events(classes, "c", [1, 499_999, 500_000, 1_000_000, 1, 1])
-    assert [found.seq for found in classes.class_entries("c", after, count)] == seqs
+
+    def seqs(after: int, count: int) -> list[int]:
+        return [found.seq for found in classes.class_entries("c", after, count)]
+
+    assert [seqs(0, count) for count in (1, 2, 9)] == [[1], [1, 2], [1, 2, 3]]
+    assert [seqs(after, 9) for after in (1, 3, 4, 6)] == [[2, 3, 4], [4], [5, 6], []]
 
 
 def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, clock: Clock) -> None:

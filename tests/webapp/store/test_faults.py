@@ -224,7 +224,7 @@ def set_modes(folder: Path, folders: int, files: int) -> None:
     folder.chmod(folders)
 
 
-@pytest.mark.slow
+@pytest.mark.release("server")
 def test_a_read_only_folder_is_refused_at_the_start_and_not_changed(tmp_path: Path) -> None:
     data = tmp_path / "data"
     logs = SqlLogStore(open_file(data / "rooms.sqlite3"))

@@ -75,11 +75,11 @@ def bytes_read_to_miss(settings: ServerSettings, table: str, column: str) -> int
 
 
 @needs_linux
-@pytest.mark.parametrize(("table", "column"), [("log", "room"), ("class_log", "class")])
-def test_a_search_reads_no_large_row_of_another_log(old: ServerSettings, table: str, column: str) -> None:
-    assert bytes_read_to_miss(old, table, column) > 2 * len(LARGE)
+def test_a_search_reads_no_large_row_of_another_log(old: ServerSettings) -> None:
+    logs = (("log", "room"), ("class_log", "class"))
+    assert min(bytes_read_to_miss(old, table, column) for table, column in logs) > 2 * len(LARGE)
     open_upgraded(old).close()
-    assert bytes_read_to_miss(old, table, column) < len(LARGE) / 4
+    assert max(bytes_read_to_miss(old, table, column) for table, column in logs) < len(LARGE) / 4
 
 
 def test_the_upgrade_keeps_every_row_and_gives_its_space_back(old: ServerSettings) -> None:

@@ -88,8 +88,10 @@ BACKENDS = {
 }
 
 
-@pytest.mark.parametrize("backend", BACKENDS)
-def test_turns_go_by_the_time_used_and_stalls_are_reported(backend: str) -> None:
+@pytest.mark.parametrize("backend", ["eventlet", pytest.param("gevent", marks=pytest.mark.slow)])
+def test_turns_go_by_the_time_used_and_stalls_are_reported(backend: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    # Its resolver is slow to load.
+    monkeypatch.setenv("EVENTLET_NO_GREENDNS", "yes")
     command = [sys.executable, "-c", BACKENDS[backend] + SCRIPT]
     ended = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert ended.returncode == 0, ended.stderr

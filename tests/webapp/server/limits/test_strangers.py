@@ -57,7 +57,7 @@ def test_a_student_joins_while_strangers_use_the_whole_share(lecture: Class) -> 
         assert student.ask("enter", {"token": lecture.join("Ada")})["accepted"]
 
 
-@pytest.mark.parametrize("end", [None, "removal", "deletion"])
+@pytest.mark.parametrize("end", [None, *(pytest.param(end, marks=pytest.mark.slow) for end in ("removal", "deletion"))])
 def test_a_cookie_protects_a_new_socket_for_as_long_as_its_access_lasts(lecture: Class, end: str | None) -> None:
     token = lecture.join("Ada")
     cookie = cookie_of(lecture, token)

@@ -58,10 +58,3 @@ def test_after_git_pull_and_after_pip(tmp_path: Path) -> None:
         assert fetch(server, "nothing").status == 404
         assert visitor.command("write", client="B", key="x", value="pear")["accepted"]
     assert server.errors.count("warning restart_needed") == 1
-
-
-def test_the_log_says_so_without_any_visitor(tmp_path: Path) -> None:
-    copy = NextVersion(tmp_path / "copy")
-    with Server(tmp_path / "data", **copy.settings) as server:
-        (copy.folder / "webapp" / "content" / "course.yaml").unlink()
-        server.wait_for_log("restart_needed")

@@ -6,6 +6,7 @@ import os
 import signal
 import socket
 import threading
+import time
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
@@ -14,7 +15,7 @@ import pytest
 from tests.support.clients import Client
 from tests.support.server import Server
 
-VIEWERS = 12
+VIEWERS = 6
 
 
 @pytest.fixture(scope="module")
@@ -52,6 +53,7 @@ class Proxy(threading.Thread):
                     return  # The server has stopped.
                 finally:
                     connection.close()
+            time.sleep(0.02)
 
 
 class PendingRequest:

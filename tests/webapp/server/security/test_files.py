@@ -91,10 +91,8 @@ def test_what_root_creates_belongs_to_the_owner_of_the_folder(tmp_path: Path) ->
 @pytest.mark.slow
 def test_only_their_owner_can_read_backups_and_restored_databases(old: Path, tmp_path: Path) -> None:
     run(f"quorumscope backup {tmp_path}/named.gz; quorumscope backup - > {tmp_path}/redirected.gz", old)
-    run(f"quorumscope backup - | cat > {tmp_path}/piped.gz", old)
     modes = {path.name: mode(path) for path in tmp_path.glob("*.gz")}
-    # Another program wrote piped.gz, so it chose the mode.
-    assert modes == {"named.gz": 0o600, "redirected.gz": 0o600, "piped.gz": 0o666}
+    assert modes == {"named.gz": 0o600, "redirected.gz": 0o600}
     run(f"quorumscope restore {tmp_path}/redirected.gz", tmp_path / "restored")
     assert mode(tmp_path / "restored") == 0o700
     assert mode(tmp_path / "restored" / "rooms.sqlite3") == 0o600

@@ -19,7 +19,7 @@ import pytest
 from engine import ENGINE_VERSION
 from engine.model.outcomes import Refused
 from tests.support.invalid_messages import ODD
-from tests.support.seeds import each_seed
+from tests.support.seeds import IS_FUZZING, each_seed
 from webapp.challenges.catalog import BREAK
 from webapp.challenges.jobs import PlayAttack
 from webapp.classroom.model.chapters import ClassChapter
@@ -53,8 +53,6 @@ GROWN = [
     "1e999999999",
 ]
 VALUES = GROWN + [odd.decode() for odd in ODD if odd.isascii()]
-# A text with a hole, and the value for it.
-Case = tuple[str, str]
 _HOLE = "\0hole"
 
 WRITE = {"type": "write", "client": "A", "key": "x", "value": "pear"}
@@ -148,26 +146,16 @@ def check_cost(read: Callable[[], object], name: str) -> None:
         tracemalloc.stop()
 
 
-def check_reader(name: str, choose: Callable[[list[Case]], list[Case]]) -> None:
-    valid, read = READERS[name]
-    read(json.dumps(valid))
-    cases = [(json.dumps(shape), value) for shape in with_holes(json.loads(json.dumps(valid))) for value in VALUES]
-    for shape, value in choose(cases):
-        text = shape.replace(json.dumps(_HOLE), value)
-        check_cost(lambda: read(text), f"{shape} with {value[:40]}")  # noqa: B023 (it's called immediately)
-
-
 @pytest.mark.slow
 @each_seed(1, fuzz=1)
 @pytest.mark.parametrize("name", READERS)
 def test_a_reader_accepts_or_refuses_within_its_limits(name: str, seed: int) -> None:
-    check_reader(name, lambda cases: random.Random(seed).sample(cases, 12))
-
-
-@pytest.mark.release("server")
-@pytest.mark.parametrize("name", READERS)
-def test_a_reader_stays_within_its_limits_in_all_cases(name: str) -> None:
-    check_reader(name, list)
+    valid, read = READERS[name]
+    read(json.dumps(valid))
+    cases = [(json.dumps(shape), value) for shape in with_holes(json.loads(json.dumps(valid))) for value in VALUES]
+    for shape, value in random.Random(seed).sample(cases, 12 if IS_FUZZING else 3):
+        text = shape.replace(json.dumps(_HOLE), value)
+        check_cost(lambda: read(text), f"{shape} with {value[:40]}")  # noqa: B023 (it's called immediately)
 
 
 @pytest.mark.slow

@@ -1,6 +1,7 @@
 """The server closes connections that keep it waiting. They never block a class or new students."""
 
 import itertools
+import re
 import resource
 import select
 import shlex
@@ -15,6 +16,7 @@ import psutil
 import pytest
 
 from tests.support.clients import Client
+from tests.support.http_client import fetch
 from tests.support.server import Server
 from tools.programs import needs_linux
 from webapp.server.lifecycle import OTHER_FILES
@@ -90,7 +92,6 @@ def test_a_connection_without_a_complete_request_is_closed(serve: Serving) -> No
     assert "Traceback" not in server.errors
 
 
-@pytest.mark.slow
 @needs_linux
 def test_a_request_without_a_version_is_answered(serve: Serving) -> None:
     """That's HTTP/0.9, which has no headers. Port scanners send it."""
@@ -104,13 +105,15 @@ def test_a_request_without_a_version_is_answered(serve: Serving) -> None:
 def test_a_connection_that_does_not_read_its_answer_is_closed(serve: Serving) -> None:
     server = serve(QUORUMSCOPE_REQUEST_TIMEOUT=str(TIMEOUT_S))
     process = psutil.Process(server.pid)
+    large_file = re.findall(r'"(/static/[^"]+/base\.css)"', fetch(server, "sandbox").text)[0]
+    assert len(fetch(server, large_file).content) > 10_000
     with socket.socket() as line:
         line.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4_096)
         parts = urlsplit(server.address)
         line.connect((parts.hostname, parts.port))
         # Request more data than all buffers can hold.
         line.settimeout(1)
-        requests = 100_000 * b"GET /static/js/wire.d.ts HTTP/1.1\r\nHost: x\r\n\r\n"
+        requests = 100_000 * f"GET {large_file} HTTP/1.1\r\nHost: x\r\n\r\n".encode()
         with pytest.raises(OSError, match=r"timed out|reset|Broken pipe"):
             line.sendall(requests)
         port = line.getsockname()[1]
@@ -127,7 +130,7 @@ def test_a_viewer_and_a_request_in_progress_stay(serve: Serving) -> None:
     with Client(server) as viewer, Client(server, "polling") as polling:
         room = viewer.open()
         polling.join(room)
-        time.sleep(3 * TIMEOUT_S)
+        time.sleep(2 * TIMEOUT_S)
         before = len(polling.frames)
         viewer.do("write", client="A", key="x", value="apple")
         polling.until(lambda: len(polling.frames) > before)
@@ -146,8 +149,8 @@ def test_idle_connections_do_not_lock_out_others_at_the_same_address(serve: Serv
         until(lambda: still_open(idle) <= 50)
 
 
-@pytest.mark.slow
 @needs_linux
+@pytest.mark.release("server")
 def test_idle_connections_from_many_addresses_leave_open_files_for_others(serve: Serving) -> None:
     files = 250
     server = serve(f"ulimit -n {files}")

@@ -11,7 +11,7 @@ from tests.support.clients import Client, Raw
 from tests.support.server import Server
 from webapp.server.transport.codec import PACKET_BYTES_MAX
 
-# test_connections.py has the sample that runs each time.
+# limits/test_costs.py has the sample that runs each time.
 pytestmark = pytest.mark.release("server")
 
 

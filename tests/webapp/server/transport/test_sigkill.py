@@ -2,7 +2,6 @@
 
 import random
 import sqlite3
-import subprocess
 import threading
 import time
 from collections.abc import Iterator
@@ -13,11 +12,13 @@ from typing import Any
 import msgspec
 import pytest
 import websocket
+from click.testing import CliRunner
 
 from tests.support.clients import Client, Raw, fold, lasting
 from tests.support.fixtures import entries, export, exported_log
 from tests.support.seeds import each_seed
-from tests.support.server import CONSOLE, Server
+from tests.support.server import Server
+from webapp.cli import main
 from webapp.runs.commands import RoomCommand
 
 # How many commands the server must accept before each kill, even on a busy machine.
@@ -84,8 +85,8 @@ def _check_database(server: Server) -> None:
 def _check_replay(server: Server, log: bytes) -> None:
     file = server.data_dir / "exported.jsonl"
     file.write_bytes(log)
-    done = subprocess.run([CONSOLE, "run", file, "--digest"], capture_output=True, timeout=30, text=True, check=False)
-    assert done.returncode == 0, done.stderr
+    done = CliRunner().invoke(main, ["run", str(file), "--digest"])
+    assert done.exit_code == 0, done.output
     assert len(done.stdout.strip()) == 32
 
 

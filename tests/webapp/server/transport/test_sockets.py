@@ -1,12 +1,14 @@
 """The socket layer, tested with a real server and real connections."""
 
 import json
+import re
 import sqlite3
 import threading
 import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -15,12 +17,10 @@ import websocket
 
 from tests.support.clients import Client, Raw, fold, lasting
 from tests.support.fixtures import entries, exported_log, serve
-from tests.support.server import Server
+from tests.support.http_client import fetch
+from tests.support.server import ANSWER_WITHIN_S, Server
 
 Make = Callable[..., Client]
-
-# How many times to send a signal during a request.
-ATTEMPTS = {"eventlet": 2, "gevent": 1}
 
 
 @pytest.fixture(
@@ -347,6 +347,23 @@ def _handshake(server: Server, header: list[str] | None = None, origin: str | No
     return websocket.create_connection(address, timeout=5, header=header or [], origin=origin)
 
 
+def test_a_page_of_another_version_or_of_none_is_told_that_it_is_outdated(server: Server) -> None:
+    """Pages of 2.0 name no version. Nor do scripts, which still get in."""
+
+    def answer(agent: str, query: str) -> str:
+        address = f"{server.address.replace('http://', 'ws://')}socket.io/?EIO=4&transport=websocket&{query}"
+        with closing(websocket.create_connection(address, ANSWER_WITHIN_S, header={"User-Agent": agent})) as socket:
+            socket.recv()
+            socket.send("40")
+            return str(socket.recv())
+
+    (version,) = re.findall(r'<html[^>]* data-version="([^"]+)"', fetch(server, "sandbox").text)
+    for query in ("lang=en", "lang=en&version=older"):
+        assert "page_outdated" in answer("Mozilla/5.0", query), query
+    for agent, query in (("Mozilla/5.0", f"lang=en&version={version}"), ("Mozilla/5.0", ""), ("script", "lang=en")):
+        assert answer(agent, query).startswith("40"), (agent, query)
+
+
 def test_compression_is_never_negotiated(server: Server) -> None:
     offer = "Sec-WebSocket-Extensions: permessage-deflate; client_max_window_bits"
     socket = _handshake(server, header=[offer])
@@ -385,7 +402,7 @@ def test_sigterm_right_after_the_start(tmp_path: Path) -> None:
     assert server.complaints == ""
 
 
-def test_sigterm_works_under_load(library: str, tmp_path: Path) -> None:
+def test_sigterm_works_under_load(tmp_path: Path) -> None:
     """The signal arrives during a request, and no library may swallow it."""
 
     def hammer(server: Server) -> None:
@@ -397,13 +414,12 @@ def test_sigterm_works_under_load(library: str, tmp_path: Path) -> None:
         except websocket.WebSocketException, OSError:
             return
 
-    for attempt in range(ATTEMPTS[library]):
-        with Server(tmp_path / str(attempt)) as server:
-            hammers = [threading.Thread(target=hammer, args=(server,), daemon=True) for _ in range(3)]
-            for thread in hammers:
-                thread.start()
-            time.sleep(0.4)
-            assert server.stop() == 0
-            for thread in hammers:
-                thread.join(10)
-            assert "Traceback" not in server.errors
+    with Server(tmp_path) as server:
+        hammers = [threading.Thread(target=hammer, args=(server,), daemon=True) for _ in range(3)]
+        for thread in hammers:
+            thread.start()
+        time.sleep(0.4)
+        assert server.stop() == 0
+        for thread in hammers:
+            thread.join(10)
+        assert "Traceback" not in server.errors
