@@ -3,6 +3,8 @@
 import os
 import subprocess
 import sys
+from collections.abc import Iterable
+from itertools import batched
 from pathlib import Path
 
 import pytest
@@ -31,38 +33,50 @@ CAPTIONS = HERE / "rooms" / "caption_property.test.js"
 READS = HERE / "model" / "reads_property.test.js"
 GOSSIP = HERE / "draw" / "gossip_property.test.js"
 STRIP = HERE / "draw" / "strip_property.test.js"
-WITH_A_SERVER = {script for script in HERE.rglob("*.test.js") if script.parent.name not in QUICK_FOLDERS}
+WITH_THEIR_OWN_TEST = {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS}
 
-# ``pytest tests/page -k keys`` runs keys.test.js.
-SCRIPTS = pytest.mark.parametrize(
-    "script",
-    [TRANSLATIONS, *sorted(WITH_A_SERVER - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS})],
-    ids=lambda script: script.name.removesuffix(".test.js"),
-)
+# Starting a process takes as long as a file's tests, so files share one.
+FILES_PER_PROCESS = 7
+
+# ``TEST_SCRIPT=keys pytest tests/page/test_scripts.py -k 'test_page or without_a_page'`` only runs keys.test.js.
+SCRIPTS = sorted(set(HERE.rglob(f"{os.environ.get('TEST_SCRIPT', '*')}.test.js")) - WITH_THEIR_OWN_TEST)
+WITH_A_SERVER = [script for script in SCRIPTS if script.parent.name not in QUICK_FOLDERS]
+# The tests of the rules replace `document` and `fetch`, so those that draw can't share their process.
+WITHOUT_A_SERVER = [
+    [script for script in SCRIPTS if script.parent == RULES],
+    [script for script in SCRIPTS if script.parent != RULES and script not in WITH_A_SERVER],
+]
 
 
-@pytest.mark.parametrize("folder", QUICK_FOLDERS)
-def test_without_a_page(folder: str) -> None:
-    run_node(sorted((HERE / folder).glob("*.test.js")), {})
+def name_of(scripts: Iterable[Path]) -> str:
+    return " ".join(script.name.removesuffix(".test.js") for script in scripts)
+
+
+def folders_of(scripts: Iterable[Path]) -> str:
+    return " ".join(sorted({script.parent.name for script in scripts}))
+
+
+@pytest.mark.parametrize("scripts", [scripts for scripts in WITHOUT_A_SERVER if scripts], ids=folders_of)
+def test_without_a_page(scripts: list[Path]) -> None:
+    run_node(scripts, {})
 
 
 def test_rules_load_without_a_page() -> None:
     """Plain Node has no document, and can't find ``lit``."""
-    run_node([ROOT / name for name in (RULES / "modules.txt").read_text().split()], {})
+    modules = [(ROOT / name).as_uri() for name in (RULES / "modules.txt").read_text().split()]
+    subprocess.run([*NODE, *(f"--import={module}" for module in modules), "--eval", "0"], timeout=WITHIN_S, check=True)
 
 
 @pytest.mark.slow
-@SCRIPTS
-def test_page(request: pytest.FixtureRequest, script: Path) -> None:
-    run(request, script, r"--test-skip-pattern=/\(long\)$/")
+@pytest.mark.parametrize("scripts", list(batched(WITH_A_SERVER, FILES_PER_PROCESS, strict=False)), ids=name_of)
+def test_page(below_path: Server, scripts: tuple[Path, ...]) -> None:
+    # Below a path, an address that a script builds in another way than static/js/lib/urls.js leads nowhere.
+    run_with(below_path, scripts)
 
 
 @pytest.mark.release("scripts")
-@SCRIPTS
-def test_page_for_long(request: pytest.FixtureRequest, script: Path) -> None:
-    """Run the tests whose names end in "(long)"."""
-    # Node also applies the pattern to the parents of a test: its file (run.js) and the root. These must still run.
-    run(request, script, r"--test-skip-pattern=/(?<!\(long\)|\.test\.js|<root>|^)$/")
+def test_translations(abroad: Server) -> None:
+    run_with(abroad, [TRANSLATIONS])
 
 
 @pytest.mark.slow
@@ -82,45 +96,39 @@ def test_site_lesson(tmp_path: Path) -> None:
         run_with(server, [SITE_LESSON])
 
 
-@pytest.mark.slow
-@with_seeds(7, fuzz=20)
+@pytest.mark.release("scripts")
+@with_seeds(5, fuzz=20)
 def test_the_stage_shows_what_the_caption_says(seeds: range) -> None:
     run_node([CAPTIONS], {"CAPTION_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
-@pytest.mark.slow
+@pytest.mark.release("scripts")
 @with_seeds(40, fuzz=100)
 def test_the_page_agrees_with_the_second_judge_about_every_read(seeds: range) -> None:
     run_node([READS], {"READ_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
-@pytest.mark.slow
+@pytest.mark.release("scripts")
 @with_seeds(4, fuzz=10)
 def test_the_picture_of_gossip_agrees_with_the_run(seeds: range) -> None:
     run_node([GOSSIP], {"GOSSIP_SEEDS": f"{seeds.start} {len(seeds)}"})
 
 
-@pytest.mark.slow
+@pytest.mark.release("scripts")
 @with_seeds(6, fuzz=20)
 def test_the_strip_and_its_caption_agree_with_the_second_judge(seeds: range) -> None:
     # The quick tests have the first few.
     run_node([STRIP], {"STRIP_SEEDS": f"{seeds.start + 3} {len(seeds)}"})
 
 
-def run(request: pytest.FixtureRequest, script: Path, which: str) -> None:
-    # Below a path, an address that a script builds in another way than static/js/lib/urls.js leads nowhere.
-    server: Server = request.getfixturevalue("abroad" if script == TRANSLATIONS else "below_path")
-    run_with(server, [script], which)
+def run_with(server: Server, scripts: Iterable[Path]) -> None:
+    run_node(scripts, {"TEST_SERVER": server.address})
 
 
-def run_with(server: Server, scripts: list[Path], *options: str) -> None:
-    run_node(scripts, {"TEST_SERVER": server.address}, *options)
-
-
-def run_node(scripts: list[Path], settings: dict[str, str], *options: str) -> None:
+def run_node(scripts: Iterable[Path], settings: dict[str, str]) -> None:
     settings |= {"PYTHON": sys.executable, "NODE_COMPILE_CACHE": str(COMPILED)}
     ran = subprocess.run(
-        [*NODE, "--test-reporter=spec", "--test-force-exit", *options, RUNNER, *scripts],
+        [*NODE, "--test-reporter=spec", "--test-force-exit", RUNNER, *scripts],
         env=os.environ | settings,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

@@ -58,7 +58,7 @@ JOBS = {
     "counterexamples": Job("the search for counterexamples, for every rule"),
     "course": Job("every goal, question, challenge, and incident, without a browser"),
     "server": Job("the server with large inputs, and on gevent"),
-    "scripts": Job("the page's long tests in Node.js"),
+    "scripts": Job("the page in Node.js: random runs, the test language, and a site's own lesson"),
     "lessons": Job("all lessons on all screens"),
     "goals": Job("all goals, in a browser"),
     "keyboard": Job("the tab stops of all lessons"),

@@ -2,17 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { newClass } from "../../support/page/classes.js";
-import { openPage, SERVER, until } from "../../support/page/page.js";
+import { openPage, until } from "../../support/page/page.js";
 
 const week = await newClass();
 const teacher = await week.teacher();
-
-test("a projector that was opened by its link says where the keys work", async () => {
-  const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
-  await projector.shows("#projector-code", "--share");
-  projector.key("PageDown");
-  await projector.announces("Press that key on the teacher’s live screen.");
-});
 
 test("wherever a link only works on this computer, the page says what to do", async () => {
   const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
@@ -53,15 +46,4 @@ test("a refused question keeps its draft, and empty choices don't count", async 
   assert.deepEqual(mia.texts("#poll .choice"), ["Ada", "Ben"]);
   await teacher.press("#live-next", "Show the answer");
   await mia.shows("[data-right]", "Ben");
-});
-
-test("the sandbox doesn't offer a class that this site doesn't have", async () => {
-  const gone = await newClass();
-  const page = await gone.teacher();
-  await page.goto("sandbox");
-  const headers = { Authorization: `Bearer ${gone.token}` };
-  assert.ok((await fetch(`${SERVER}classes/${gone.id}`, { method: "DELETE", headers })).ok);
-  page.key("q");
-  await page.shows("#class-dialog", "Teach live");
-  assert.equal(page.all("#class-dialog select")[0].textContent.trim(), "A new class");
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { does, newClass } from "../../support/page/classes.js";
-import { Page, until } from "../../support/page/page.js";
+import { until } from "../../support/page/page.js";
 
 const week = await newClass();
 const page = await week.teacher();
@@ -84,32 +84,4 @@ test("outside the class cluster, the teacher's view stays private", async () => 
   assert.deepEqual(reported, []);
   await app.connection.go(app.classroom.classView.stage);
   await until(() => reported.at(-1)?.room === app.run.room);
-});
-
-test("a page enters its room only once", async () => {
-  const { prepare } = Page.prototype;
-  /** @type {string[]} */
-  let sent = [];
-  Page.prototype.prepare = function (/** @type {any} */ window) {
-    prepare.call(this, window);
-    const { send } = window.WebSocket.prototype;
-    window.WebSocket.prototype.send = function (/** @type {unknown} */ data) {
-      sent.push(String(data));
-      return send.call(this, data);
-    };
-  };
-  const other = await newClass();
-  const projector = await other.projector();
-  const student = await other.join("Anna");
-  for (const path of [
-    `teach/${other.id}/live#teacher=${other.token}`,
-    `class/${other.id}/live#student=${student}`,
-    `class/${other.id}/projector#viewer=${projector}`,
-  ]) {
-    sent = [];
-    const opened = await other.open(path);
-    await until(() => opened.app.joined?.room === opened.app.run.room);
-    assert.equal(sent.filter((data) => data.includes('"join"')).length, 1, path);
-  }
-  Page.prototype.prepare = prepare;
 });

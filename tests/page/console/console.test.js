@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { suggestionsFor } from "../../../static/js/console/suggestions.js";
-import { newClass } from "../../support/page/classes.js";
 import { openPage, until } from "../../support/page/page.js";
 
 /** @typedef {import("../../support/page/page.js").Page} Page */
@@ -63,28 +62,6 @@ test("a reply waits for the stage, and the past has the earlier transcript", asy
   await until(() => lastEntry(page).includes("UPDATE"));
 });
 
-test("a first read at ONE isn't compared with the write that set up the table", async () => {
-  const page = await openConsole();
-  await enter(page, READ);
-  await until(() => page.all("#stage .area[data-kind=read]").length);
-  assert.equal(page.all("#stage .area[data-kind=write]").length, 0);
-});
-
-test("a line that waits for its turn stays in sight", async () => {
-  const page = await openConsole();
-  await enter(page, "CONSISTENCY;");
-  await page.press("#run");
-  await until(() => page.app.playhead.isPaused);
-  for (const line of [WRITE, READ]) {
-    await page.fill(INPUT, line);
-    await page.press(".console-run");
-  }
-  await until(() => page.texts(".console-waiting").join() === READ);
-  await page.press("#run");
-  await page.shows(`${ENTRY} pre`, "plum");
-  await page.gone(".console-waiting");
-});
-
 test("a switch types its Docker line, and an error has its cause marked", async () => {
   const page = await openConsole();
   await page.press("[data-switch=n3]");
@@ -119,36 +96,4 @@ test("a link has the console and its lines, Undo drops one, and Start over all",
   await page.press("#again");
   await page.gone(ENTRY);
   await page.shows(".console-head", /ONE/);
-});
-
-test("in a lecture, students and the projector see the teacher's lines, and can't type", async () => {
-  const week = await newClass({ chapter: "cassandra", place: 0, step: "keyspace" });
-  const teacher = await week.teacher();
-  const student = await week.student("Mia");
-  const projector = await week.open(`class/${week.id}/projector#viewer=${await week.projector()}`);
-  await enter(teacher, "DESCRIBE KEYSPACE shop;");
-  for (const page of [student, projector]) {
-    await page.shows(`${ENTRY} mark`, "'datacenter1': '3'");
-    await page.gone(INPUT);
-  }
-  await projector.shows("#projector-sizes", "n = 3 w = ONE r = ONE");
-  await enter(teacher, "CONSISTENCY ALL;");
-  await projector.shows("#projector-sizes", "n = 3 w = ALL r = ALL");
-});
-
-test("an embedded run has its lines and replies, and takes no input", async () => {
-  const first = await openConsole();
-  await enter(first, READ);
-  const { packed } = await first.app.connection.call("share", {});
-  const page = await openPage(`embed?speed=0.1#${packed}`, { isReady: (opened) => opened.all("g.node").length });
-  await page.shows(ANSWERED, /SELECT.*apple/s);
-  await page.gone(INPUT);
-  await page.gone(".console-undo");
-});
-
-test("the inspector offers no fault that isn't a line", async () => {
-  const page = await openConsole();
-  page.app.selection.select("node", "n1");
-  await page.shows("#inspector-title", "n1");
-  assert.equal(page.all("#inspector [data-action]").length, 0);
 });

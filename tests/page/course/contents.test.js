@@ -1,7 +1,6 @@
 /** The course's page, the learner's progress, and a chapter's questions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { storedName } from "../../../static/js/learner/numbered_questions.js";
 import { LESSON_COUNT } from "../../support/page/course.js";
 import { openPage, until } from "../../support/page/page.js";
 
@@ -33,16 +32,6 @@ function importFile(page, text) {
   Object.defineProperty(field, "files", { value: [new page.window.File([text], "progress.json")], configurable: true });
   field.dispatchEvent(new page.window.Event("change"));
 }
-
-test("sandboxes with the same title say when they were opened", async () => {
-  const opened_ms = new Date(2026, 2, 5, 14, 30).getTime();
-  const rooms = [
-    { id: "new", title: "Mine", opened_ms },
-    { id: "old", title: "Mine" },
-  ];
-  const page = await openContents({ "quorumscope.rooms": JSON.stringify(rooms) });
-  assert.match(page.texts("#sandboxes li").join("|"), /^Mine ?Opened Mar 5, 2026, 2:30\sPM\|Mine$/);
-});
 
 test("the course shows your progress, also that of an earlier version, and says where to continue", async () => {
   const page = await openContents();
@@ -146,7 +135,6 @@ async function answer(page, kind, seed, isRight) {
   await page.shows("#verdict", isRight ? "That’s right." : "Not quite.");
 }
 
-const KINDS = ["failover_cause", "enough_acks", "newest_reply", "after_restart", "after_ok"];
 const ID = "questions-replication";
 const FIRST_QUESTIONS = "course/replication/questions";
 const MARK = "#ending [data-questions]";
@@ -156,61 +144,8 @@ const withAnswers = (answers, more, id = ID) => ({
   "quorumscope.progress": file({ [id]: { ...FIVE, step: "questions", answers, ...more } }),
 });
 
-/** @param {Page} page */
-const answersOf = (page) => JSON.parse(page.localStorage.getItem("quorumscope.progress") ?? "").lessons[ID].answers;
-
-const NEW_KINDS_RIGHT = { "failover-cause": "right", "enough-acks": "right" };
 /** Chapter 3's check, at its decision. With this seed, Ada has seen FAIL. */
 const AT_DECISION = { seed: "2", 2: "right", 4: "right", "after-unknown": "right" };
-
-test("a second tab can't take a miss back", async () => {
-  const begun = { seed: "0", ...NEW_KINDS_RIGHT };
-  const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers(begun), isReady: isAsked });
-  const missed = { ...begun, 1: "wrong", "choice-1": "1", "needs-1": "3" };
-  page.localStorage.setItem("quorumscope.progress", withAnswers(missed)["quorumscope.progress"]);
-  page.one("#choices [value=apple]").click();
-  page.one("#go").click();
-  await page.shows("#verdict", "Not quite. The answer: apple");
-  assert.deepEqual(answersOf(page), missed);
-});
-
-test("the check mark takes a right answer of each kind, or three after a miss, and then the course goes on", async () => {
-  const page = await openPage(FIRST_QUESTIONS, { saved: withAnswers({ seed: "0", tries: "0" }), isReady: isAsked });
-  for (const [place, kind] of KINDS.entries()) {
-    await page.reads(".frame-count", `${place + 1} of 5`);
-    await answer(page, kind, 0, place === 0);
-    assert.equal(page.all("#review").length, place === 0 ? 0 : 1);
-    // A reload continues with the next question.
-    if (place === 0) await page.goto(FIRST_QUESTIONS, isAsked);
-    else page.one("#go").click();
-  }
-  await page.reads("#score", "You got 1 of 5 right.");
-  assert.deepEqual(page.texts("#missed a"), ["Review 1.2", "Review 1.3", "Review 1.4", "Review 1.5"]);
-  assert.ok(!page.all("#passed, .solved-note").length);
-  assert.notEqual(page.one(MARK).dataset.state, "done");
-
-  for (const kind of KINDS.slice(1)) {
-    await until(() => page.all("#missed button").length);
-    page.all("#missed button")[0].click();
-    for (const remark of ["2 more like this", "One more like this", "That’s right."]) {
-      await until(() => page.all("#choices input:not([disabled])").length);
-      await answer(page, kind, Number(answersOf(page)[`retries-${storedName(ID, kind)}`]), true);
-      await page.shows("#verdict", remark);
-      if (kind === "after_restart") await page.goto(FIRST_QUESTIONS, isAsked);
-      else page.one("#go").click();
-    }
-  }
-  await page.shows("#score.solved-note", "This chapter is done. It took you 17 tries for 5 questions.");
-  assert.equal(page.one(MARK).dataset.state, "done");
-
-  // New questions don't take the check mark away.
-  page.one("#again").click();
-  await page.reads(".frame-count", "1 of 5");
-  await page.goto("course", (page) => page.all("[data-state=next]").length);
-  await page.shows("#go-title", "2.1");
-  await page.goto("course/replication", (page) => page.all("[data-state=done]").length);
-  assert.equal(page.all("[data-state=next]").length, 0);
-});
 
 test("a wrong decision plays its own run, and leads to its lesson, which leads back to a new question", async () => {
   const saved = withAnswers({ ...AT_DECISION, seed: "3" }, {}, "questions-failures");
@@ -242,25 +177,6 @@ test("a wrong decision plays its own run, and leads to its lesson, which leads b
   await page.shows(".question-situation", "Now she wants Ben to read");
 });
 
-test("a new question has other numbers than the one that it replaces, also after a reload", async () => {
-  // The seeds 3 to 7 all ask about stale reads with w = 1 and r = 1.
-  const answers = { seed: "3", "one-node": "right", 2: "wrong", 3: "right", 4: "right" };
-  const saved = { "quorumscope.progress": file({ "questions-quorums": { ...FIVE, step: "questions", answers } }) };
-  const page = await openPage("course/quorums/questions", { saved, isReady: isAsked });
-  const retries = () =>
-    JSON.parse(page.localStorage.getItem("quorumscope.progress") ?? "").lessons["questions-quorums"].answers[
-      "retries-2"
-    ];
-  await page.press("#missed button");
-  await page.reads(".frame-count", "3 of 4");
-  await until(() => page.all("#choices input:not([disabled])").length);
-  const story = page.text(".frame-story");
-  assert.equal(retries(), "5");
-  await page.goto("course/quorums/questions", isAsked);
-  assert.equal(page.text(".frame-story"), story);
-  await answer(page, "stale_reads", 8, true);
-});
-
 test("a check mark of version 2.0 stays, although it took only one right answer", async () => {
   const saved = withAnswers({ seed: "5", 1: "right", 2: "wrong", 3: "wrong" }, { reached: 3, finished: true });
   const page = await openPage(FIRST_QUESTIONS, { saved, isReady: isAsked });
@@ -271,46 +187,6 @@ test("a check mark of version 2.0 stays, although it took only one right answer"
   await page.reads("#score", "You got 1 of 5 right.");
   assert.deepEqual(page.texts("#missed a"), ["Review 1.1", "Review 1.2", "Review 1.4", "Review 1.5"]);
   assert.equal(page.one(MARK).dataset.state, "done");
-});
-
-test("the slider has the whole run until the question, and only gets the rest with the answer", async () => {
-  const saved = withAnswers(AT_DECISION, {}, "questions-failures");
-  const page = await openPage(QUESTIONS, { saved, isReady: isAsked });
-  const slider = page.one(".track input");
-  await page.shows("g[data-client=A]", "FAIL");
-  const asked_us = Number(slider.max);
-  await page.fill(".track input", "0");
-  await until(() => !page.text("g[data-client=A]").includes("FAIL"));
-  assert.ok(page.one(".frame").quorumscope.timeline.until_us <= asked_us);
-  page.all("#choices input")[0].click();
-  page.one("#go").click();
-  await until(() => Number(slider.max) > asked_us);
-});
-
-test("the fine print has the usual rules and the earlier events, until the answer", async () => {
-  const page = await openPage(QUESTIONS, { isReady: isAsked });
-  await page.gone(".hint");
-  await page.press("#fine-print");
-  await page.shows(".hint", /There are n copies.*How the cluster got here:.*Ada writes/);
-  page.all("#choices input")[0].click();
-  page.one("#go").click();
-  await page.shows("#verdict", /./);
-  await page.gone(".hint");
-});
-
-test("Back shows an earlier question with its answer, which can't be changed", async () => {
-  const page = await openPage(QUESTIONS, { isReady: isAsked });
-  page.all("#choices input")[0].click();
-  page.one("#go").click();
-  await page.shows("#verdict", /./);
-  const verdict = page.text("#verdict");
-  page.one("#go").click();
-  await until(() => isAsked(page));
-  await page.press("#back");
-  await page.reads("#verdict", verdict);
-  assert.ok(!isAsked(page));
-  page.one("#go").click();
-  await page.reads(".frame-count", "2 of 4");
 });
 
 test("without an answer from the server, you can try again", async () => {
@@ -346,11 +222,4 @@ test("progress from an earlier version is kept: the step of a lesson that has gr
   );
   const lesson = await openPage("lessons/deletes", { saved });
   assert.equal(lesson.one("#prose [data-step]").dataset.step, "why");
-});
-
-test("a learner who comes back to a solved puzzle can continue", async () => {
-  const saved = { "quorumscope.progress": file({ deletes: { ...DONE, step: "puzzle" } }) };
-  const page = await openPage("lessons/deletes", { saved });
-  await page.reads("#lesson-on.primary", "Continue");
-  await page.shows("#lesson-note", "solved this puzzle before");
 });

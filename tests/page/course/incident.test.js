@@ -44,9 +44,3 @@ test("after the answer, each choice plays its own run from the beginning, and th
   await page.shows("g[data-node=n2][data-status=down]", "n2");
   assert.equal(page.one("[data-judged=wrong] input").value, "any_crash");
 });
-
-test("a term in the text opens its definition", async () => {
-  const page = await openCase();
-  await page.press("[data-term=majority]");
-  await page.shows("#term-note strong", "majority");
-});

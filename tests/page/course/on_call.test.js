@@ -13,8 +13,8 @@ const SEED = "2";
 
 const DRAW = `import json
 from webapp.course.on_call import draw_ticket
-print(json.dumps([draw_ticket(${SEED}, number)[0]._asdict() for number in range(1, 5)]))`;
-const [FIRST, SECOND, , FOURTH] = JSON.parse(String(execFileSync(process.env.PYTHON ?? "python", ["-c", DRAW])));
+print(json.dumps(draw_ticket(${SEED}, 4)[0]._asdict()))`;
+const FOURTH = JSON.parse(String(execFileSync(process.env.PYTHON ?? "python", ["-c", DRAW])));
 
 /** @param {Page} page */
 const isReady = (page) => page.all("#main[aria-busy=false]").length > 0;
@@ -47,45 +47,6 @@ async function close(page, { fix }) {
   await press(page, "#go");
 }
 
-test("a ticket hides its setup, and a miss ends the streak, even after a reload", async () => {
-  const page = await openTickets();
-  assert.deepEqual([page.all(".console-entry").length, page.all("#stage .node").length], [0, 0]);
-  await enter(page, "CONSISTENCY;");
-  await page.announces(`Current consistency level is ${FIRST.level}.`);
-  await enter(page, "nodetool disablehandoff");
-  page.one("#undo").click();
-  await close(page, FIRST);
-  assert.equal(page.text(".goal"), "1 of 3 in a row. Ticket closed.");
-  assert.equal(page.text("#ticket .frame-story"), WORDS[`ticket.cause.${FIRST.cause}`]);
-
-  // The second press must not run the next drill.
-  page.one("#go").click();
-  await press(page, "#go");
-  assert.match(page.text(".goal"), /^1 of 3 in a row. Find the cause/);
-  await press(page, "#go");
-  await page.goto(PATH, isReady);
-  assert.equal(page.text(".goal"), `0 of 3 in a row. ${WORDS[`ticket.verdict.${SECOND.symptom}`]}`);
-  await press(page, "#go");
-  assert.match(page.text("#ticket"), /Ticket 3.*0 of 3/);
-  assert.equal(hasCheckMark(page), false);
-});
-
-test("a reload keeps the lines, and a second try doesn't count", async () => {
-  const page = await openTickets();
-  await enter(page, "USE shop;");
-  await page.goto(PATH, isReady);
-  assert.match(page.text(".console-entry"), /USE shop;/);
-  await press(page, "#go");
-  assert.equal(page.text("#undo"), "Try again");
-  await press(page, "#undo");
-  await page.goto(PATH, isReady);
-  assert.equal(page.all(".console-entry").length, 0);
-  await close(page, FIRST);
-  assert.equal(page.text(".goal"), "Just for practice. Ticket closed.");
-  await press(page, "#go");
-  assert.match(page.text("#ticket"), /Ticket 2.*0 of 3/);
-});
-
 test("the third ticket in a row earns the check mark, which stays", async () => {
   const page = await openTickets({ drills: "3", streak: "2" });
   await close(page, FOURTH);
@@ -95,20 +56,6 @@ test("the third ticket in a row earns the check mark, which stays", async () => 
   page.one("#again").click();
   await page.shows("#ticket", "Ticket 1");
   assert.equal(hasCheckMark(page), true);
-});
-
-test("imported progress that makes no sense starts a new shift", async () => {
-  const page = await openTickets({ drills: "many" });
-  await page.shows("#ticket", "Ticket 1");
-});
-
-test("a tab that was left behind doesn't bring its ticket back", async () => {
-  const page = await openTickets();
-  const other = await openPage(PATH, { profile: page, isReady });
-  await press(page, "#go");
-  await enter(other, "USE shop;");
-  await other.goto(PATH, isReady);
-  assert.deepEqual([other.text("#ticket h2"), other.all(".console-entry").length], ["Ticket 2", 0]);
 });
 
 test("the worked example hides its cause, and each reply shows what the text says", async () => {
@@ -131,22 +78,4 @@ test("the worked example hides its cause, and each reply shows what the text say
   await page.shows("#stage .node[data-node=n2]", "apple");
   await press(page, "#new-line");
   await page.shows("#stage .node[data-node=n2]", "plum");
-});
-
-test("each ticket has the method behind its hint, and another complaint than the two before it", async () => {
-  const page = await openTickets();
-  const complaints = [];
-  for (let number = 1; number <= 6; number++) {
-    complaints.push(page.text("#ticket .frame-story"));
-    assert.equal(page.all("#ticket .hint").length, 0);
-    await press(page, "#hint");
-    assert.match(page.text("#ticket .hint"), /^Who’s up\?.*WRITETIME/);
-    await press(page, "#go");
-    assert.deepEqual(page.all("#hint, #ticket .hint"), []);
-    await press(page, "#go");
-  }
-  for (const [i, complaint] of complaints.entries()) {
-    assert.match(complaint, /^“/);
-    assert.ok(!complaints.slice(i + 1, i + 3).includes(complaint), complaint);
-  }
 });

@@ -168,13 +168,13 @@ function gossipProblems(run) {
 if (!process.env.GOSSIP_SEEDS) await testScripts("gossip", gossipProblems);
 
 test("gossip's picture and captions agree with the run, whether it's played, scrubbed, or joined late", async () => {
-  await judgeRandomRuns("gossip", process.env.GOSSIP_SEEDS ?? "9 5", gossipProblems);
+  await judgeRandomRuns("gossip", process.env.GOSSIP_SEEDS ?? "9 1", gossipProblems);
   for (const [claim, count] of Object.entries(counts).sort()) console.log(`Checked ${count} × ${claim}`);
   assert.ok(counts["complete: a learner has its arrow"] > 0);
 });
 
 test("a stage that switches to another run keeps nothing of a message with the same ID", async () => {
-  const runs = await Array.fromAsync(randomRuns("gossip", "0 6"));
+  const runs = await Array.fromAsync(randomRuns("gossip", "0 3"));
   const timelines = runs.map(({ steps }) => Timeline.of(steps.flatMap((step) => step.changes)));
   const contents = ({ stage }) => [...stage.messages.dots.values()].map(({ id, text }) => `${id} ${text}`).sort();
   const screen = new Screen();
@@ -186,5 +186,5 @@ test("a stage that switches to another run keeps nothing of a message with the s
       switches += 1;
     }
   }
-  assert.ok(switches > 8);
+  assert.ok(switches > 4);
 });

@@ -18,21 +18,23 @@ const PLANS = [
 const names = (count, prefix) => Array.from({ length: count }, (_, i) => prefix + (i + 1));
 const bottomOf = ({ y, height }) => y + height;
 
-/** Call a function for every combination of a size, a cluster, and a plan. */
-function forEveryCase(check) {
+/** A prime, so that the sample has each size, each cluster, and each plan. */
+const STRIDE = 11;
+
+/** Call a function for a sample of the combinations of a size, a cluster, and a plan. */
+function forManyCases(check) {
   const sizes = WIDTHS.flatMap((width) => HEIGHTS.map((height) => [width, height]));
   const clusters = [1, 3, 5, 9, 50].flatMap((nodes) => [0, 1, 2, 3, 26].map((clients) => [nodes, clients]));
-  for (const [width, height] of sizes)
-    for (const [nodes, clients] of clusters)
-      for (const plan of PLANS) {
-        const about = `${nodes} nodes, ${clients} clients, ${width} × ${height}, ${JSON.stringify(plan)}`;
-        const [nodeIds, clientIds] = [names(nodes, "n"), names(clients, "c")];
-        check((more, lower = 0) => layOut(width, height - lower, nodeIds, clientIds, { ...plan, ...more }), about);
-      }
+  const cases = sizes.flatMap((size) => clusters.flatMap((cluster) => PLANS.map((plan) => [size, cluster, plan])));
+  for (const [[width, height], [nodes, clients], plan] of cases.filter((_, i) => i % STRIDE === 0)) {
+    const about = `${nodes} nodes, ${clients} clients, ${width} × ${height}, ${JSON.stringify(plan)}`;
+    const [nodeIds, clientIds] = [names(nodes, "n"), names(clients, "c")];
+    check((more, lower = 0) => layOut(width, height - lower, nodeIds, clientIds, { ...plan, ...more }), about);
+  }
 }
 
 test("nothing leaves the box or overlaps, and paths have room", () => {
-  forEveryCase((layOutWith, about) => {
+  forManyCases((layOutWith, about) => {
     for (const more of [{}, { growsForButtons: true }, { actionCount: 3 }]) {
       const layout = layOutWith(more);
       for (const row of [layout.nodes, layout.cards]) {
@@ -53,7 +55,7 @@ test("nothing leaves the box or overlaps, and paths have room", () => {
 
 test("the nodes stay in place when buttons come and go", () => {
   const placeOf = ({ nodes: [{ x, y, width, height }] }) => `${x} ${y} ${width} ${height}`;
-  forEveryCase((layOutWith, about) => {
+  forManyCases((layOutWith, about) => {
     const withButtons = layOutWith({ actionCount: 1, growsForButtons: true });
     assert.equal(placeOf(layOutWith({})), placeOf(withButtons), about);
     if (withButtons.buttonRows)

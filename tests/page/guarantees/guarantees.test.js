@@ -1,7 +1,6 @@
 /** The guarantees card, and its counterexamples. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { does, newClass } from "../../support/page/classes.js";
 import { toEndOfRun } from "../../support/page/counterexample.js";
 import { openPage, runAt, until } from "../../support/page/page.js";
 
@@ -37,27 +36,14 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   assert.match(page.text("#overlap"), /> \d Quorums overlap$/);
 });
 
-test("Back rewinds the cluster with the text, and a double click doesn't end the last step", async () => {
-  const room = await openPage(await runAt(0, [], { scenario }));
-  await room.press(`${FRESH} button`, "Show me");
-  await room.shows(NEXT, "Next");
-  const { playhead } = room.one("#counterexample .frame").quorumscope;
-  const firstStep = { text: room.text(STORY), until_us: playhead.range.to_us };
-  await room.press(NEXT);
-  assert.ok(playhead.range.to_us > firstStep.until_us);
-  await room.press("#counterexample .step-back");
-  assert.deepEqual({ text: room.text(STORY), until_us: playhead.now() }, firstStep);
-  assert.equal(playhead.isMoving, false);
-
-  await toEndOfRun(room);
-  await room.press(NEXT, "Fix it");
-  await toEndOfRun(room);
-  const clickNext = (/** @type {number} */ detail) =>
-    room.one(NEXT).dispatchEvent(new room.window.MouseEvent("click", { detail }));
-  clickNext(2);
-  assert.equal(room.document.getElementById("counterexample").open, true);
-  clickNext(1);
-  assert.equal(room.document.getElementById("counterexample").open, false);
+test("the card follows a slider before it's released", async () => {
+  const slider = page.one("#set-w");
+  slider.value = "3";
+  slider.dispatchEvent(new page.window.Event("input"));
+  await page.shows("[data-guarantee=availability]", "Writes can’t spare a node.");
+  assert.equal(page.scene.cluster.w, 2);
+  slider.dispatchEvent(new page.window.Event("change"));
+  await until(() => page.scene.cluster.w === 3);
 });
 
 test("a ✓ waits until enough nodes have a write from before the settings changed", async () => {
@@ -68,18 +54,18 @@ test("a ✓ waits until enough nodes have a write from before the settings chang
     [30, { type: "restart_all" }],
     [31, { type: "configure", w: 2, r: 2 }],
   ];
-  const changed = await openPage(await runAt(32, commands, { scenario }));
+  const changed = await page.switchTo(await runAt(32, commands, { scenario }));
   const promise = "Reads see the newest OK write";
   await changed.shows(FRESH, `? ${promise} Not right now: only 1 replica has the OK write of x = plum.`);
   await changed.shows("[data-guarantee=no_lost_writes]", /^\? .* only 1 disk has/);
 
   const gossip = [40, 50, 60].map((at_ms) => [at_ms, { type: "gossip" }]);
-  const repaired = await openPage(await runAt(70, [...commands, ...gossip], { scenario }));
+  const repaired = await page.switchTo(await runAt(70, [...commands, ...gossip], { scenario }));
   await repaired.shows(FRESH, `✓ ${promise}`);
 });
 
 test("the sum names a sloppy quorum", async () => {
-  const dynamo = await openPage(await runAt(0, [], { scenario: "dynamo" }));
+  const dynamo = await page.switchTo(await runAt(0, [], { scenario: "dynamo" }));
   await dynamo.shows("#overlap", "2 + 2 > 3 Sloppy quorums may not overlap");
 });
 
@@ -93,24 +79,14 @@ test("a row that Read one has broken doesn't blame the settings after they chang
     // Each read picks a node at random.
     ...[31, 32, 33, 34, 35, 36].map((at_ms) => [at_ms, { type: "read", client: "B", key: "x", read_from: "one" }]),
   ];
-  const room = await openPage(await runAt(60, commands, { scenario: majorities }));
+  const room = await page.switchTo(await runAt(60, commands, { scenario: majorities }));
   await room.shows(`${FRESH}[data-holds=broken]`, "Ben missed the OK write of plum");
   await room.command({ type: "configure", read_repair: "blocking" });
   await room.shows(FRESH, "Earlier, this run broke that. Ben missed the OK write of plum. “Read one” gives this up.");
 });
 
-test("a check mark names its exception once a value has a TTL, and shows it", async () => {
-  const sandbox = await openPage();
-  await sandbox.shows(`${FRESH} .caveat[data-fine-print=true]`, "clocks disagree");
-  await sandbox.command({ type: "write", client: "A", key: "x", value: "plum", ttl_us: 10_000_000 });
-  await sandbox.press(`${FRESH} .caveat[data-fine-print=false] button`, "Show me");
-  await toEndOfRun(sandbox);
-  await sandbox.shows(STORY, "long before its TTL is over");
-  await sandbox.shows("#counterexample g[data-client=B][aria-label*='The value expired too early.']", "Stale");
-});
-
 test("if reads ask one replica, r is 1 everywhere, and the cluster keeps its own", async () => {
-  const sandbox = await openPage();
+  const sandbox = await page.switchTo();
   await sandbox.command({ type: "configure", read_from: "one" });
   await sandbox.shows("#fixed-r", "Each read asks one replica.");
   const [w, r] = [sandbox.one("#set-w"), sandbox.one("#set-r")];
@@ -125,46 +101,8 @@ test("if reads ask one replica, r is 1 everywhere, and the cluster keeps its own
   await until(() => r.value === "3" && !r.disabled);
 });
 
-test("the card follows a slider before it's released", async () => {
-  const slider = page.one("#set-w");
-  slider.value = "3";
-  slider.dispatchEvent(new page.window.Event("input"));
-  await page.shows("[data-guarantee=availability]", "Writes can’t spare a node.");
-  assert.equal(page.scene.cluster.w, 2);
-});
-
-test("a lesson withholds the card during its puzzle", async () => {
-  const { steps } = (await openPage("lessons/tune-w-r-n")).app.boot.lesson;
-  const progress = {
-    step: steps.at(-2).id,
-    reached: steps.length - 1,
-    room: null,
-    answers: {},
-    hints: {},
-    done: [],
-    finished: false,
-  };
-  const lesson = await openPage("lessons/tune-w-r-n", {
-    saved: { "quorumscope.progress": JSON.stringify({ version: 1, lessons: { "tune-w-r-n": progress } }) },
-  });
-  await lesson.shows(`${FRESH}[data-holds=was_broken]`, /^! Reads see .* Earlier, this run broke that/);
-  await lesson.press("#lesson-next");
-  await lesson.shows("#guarantees", "hidden for now");
-  await lesson.gone(FRESH);
-});
-
-test("a class withholds the card until the answers are revealed", async () => {
-  const teacher = await (await newClass()).teacher();
-  await teacher.press("#all-settings");
-  await teacher.shows(FRESH, "Reads see");
-  await does(teacher, "ask_question", { text: "Can a read be stale?" });
-  await teacher.shows("#guarantees", "hidden for now");
-  await does(teacher, "advance_question", { phase: "answered" });
-  await teacher.shows(FRESH, "Reads see");
-});
-
 test("local quorums are fresh only within one data center, and the fix changes the levels", async () => {
-  const room = await openPage("scenario/three-datacenters");
+  const room = await page.switchTo("scenario/three-datacenters");
   await room.command({ type: "configure", write_level: "LOCAL_QUORUM", read_level: "LOCAL_QUORUM" });
   await room.shows("#overlap", "Quorums overlap only within one data center");
   await room.press(`${FRESH} button`, "Show me");
@@ -178,7 +116,7 @@ test("local quorums are fresh only within one data center, and the fix changes t
 });
 
 test("if clocks decide, the card says so, and a row that the run breaks shows why", async () => {
-  const fresh = await openPage("scenario/cassandra");
+  const fresh = await page.switchTo("scenario/cassandra");
   await fresh.shows(`${FRESH} .caveat[data-fine-print=false]`, "timestamps decide which write wins");
   await fresh.shows("[data-guarantee=no_lost_writes] .soft:not(.reason)", "clock is ahead");
   const commands = [
@@ -187,7 +125,7 @@ test("if clocks decide, the card says so, and a row that the run breaks shows wh
     [30, { type: "write", client: "B", key: "x", value: "plum" }],
     [60, { type: "read", client: "B", key: "x" }],
   ];
-  const room = await openPage(await runAt(90, commands, { scenario: "cassandra" }));
+  const room = await page.switchTo(await runAt(90, commands, { scenario: "cassandra" }));
   await room.shows(
     `${FRESH}[data-holds=broken]`,
     "Ben missed the OK write of plum. A later write got a lower version.",
@@ -197,7 +135,8 @@ test("if clocks decide, the card says so, and a row that the run breaks shows wh
 });
 
 test("with Cassandra, the fine print says that a real one is less safe when nodes join or leave", async () => {
-  const cassandra = await openPage("scenario/cassandra");
-  await cassandra.shows("#guarantees .fine-print", "A real Cassandra is less safe when nodes join or leave.");
+  await page.switchTo("scenario/cassandra");
+  await page.shows("#guarantees .fine-print", "A real Cassandra is less safe when nodes join or leave.");
+  await page.switchTo();
   assert.doesNotMatch(page.one("#guarantees .fine-print").textContent, /Cassandra/);
 });

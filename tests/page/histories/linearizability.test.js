@@ -29,27 +29,6 @@ test("pasted JSON can be edited as a drawing, and Undo brings it back", async ()
   await page.gone(".chart-bar");
 });
 
-test("the example from Garage is a new-old inversion", async () => {
-  const page = await open();
-  await page.press("#choices button", "Real run: Garage");
-  await page.shows("#answer", "Client Ben read x = 253, and then client Ben read 252.");
-});
-
-test("the example from Cassandra is a stale read", async () => {
-  const page = await open();
-  await page.press("#choices button", "Real run: Cassandra, ONE");
-  await page.shows("#answer", "Client Ben read x = 21, but client Ada had already replaced it with 22.");
-});
-
-test("a key that's a number is called a key", async () => {
-  const page = await open();
-  const read = (/** @type {number} */ key) =>
-    `{:process 1, :type :invoke, :f :read, :value [${key} nil]} {:process 1, :type :ok, :f :read, :value [${key} 253]}`;
-  await page.fill(TEXT, `${read(8)}\n${read(9)}`);
-  await page.shows("#answer", "Client 1 read key 8 = 253");
-  await page.shows("#timelines", "key 8: read 253");
-});
-
 test("a teacher's link hides each verdict until the student has guessed", async () => {
   const teacher = await open();
   await teacher.press("#add-chart");

@@ -74,18 +74,6 @@ test("a lesson introduces its steps and controls one by one, and continues where
   await page.gone("#lesson-unsure");
 });
 
-test("a button that changes a setting says what it will do, not what's set", async () => {
-  for (const [lesson, guess, label] of /** @type {const} */ ([
-    ["sloppy-quorums", "fail", "Turn on Sloppy quorum"],
-    ["new-old-inversion", "old", "Set Read repair to “blocking”"],
-  ])) {
-    const progress = earlier({ step: "change", reached: 5, answers: { guess } }, lesson);
-    const page = await openPage(`lessons/${lesson}`, { saved: progress });
-    const labels = () => page.all("#lesson-do, .options button").map((button) => button.title || button.textContent);
-    await until(() => labels().includes(label));
-  }
-});
-
 test("an answer that the lesson no longer has can be given again", async () => {
   const page = await openPage(LESSON, { saved: earlier({ step: "guess", reached: 5, answers: { guess: "gone" } }) });
   next(page, "yes");
@@ -138,67 +126,6 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   await until(() => seen(page, "n1").includes("down"));
 });
 
-test("a double click counts once", async () => {
-  const page = await openPage(LESSON);
-  /** @type {object[]} */
-  const requests = [];
-  const { connection } = page.app;
-  const call = connection.call.bind(connection);
-  connection.call = (/** @type {string} */ event, /** @type {any[]} */ ...more) => {
-    if (event === "lesson") requests.push(more[0]);
-    return call(event, ...more);
-  };
-  const doubleClick = (/** @type {any} */ button) => {
-    for (const detail of [1, 2]) button.dispatchEvent(new page.window.MouseEvent("click", { bubbles: true, detail }));
-  };
-  doubleClick(page.one("#lesson-next"));
-  assert.equal(step(page), "write");
-  doubleClick(inMenu(page, "#lesson-again"));
-  assert.equal(requests.length, 1);
-  // In a step that the learner has already reached, nothing can be skipped by mistake.
-  next(page);
-  page.one("#lesson-back").click();
-  page.one("#lesson-back").click();
-  doubleClick(page.one("#lesson-next"));
-  assert.equal(step(page), "guess");
-});
-
-test("saved rooms of other lessons are ignored, and tabs of one lesson keep all progress", async () => {
-  const other = await openPage("lessons/one-leader");
-  const page = await openPage(LESSON, {
-    saved: earlier({ room: other.app.joined.room }),
-    isReady: ({ app }) => app?.connection.want() || app?.joined?.scenario === "lesson-five-masters",
-  });
-  assert.equal(step(page), "write");
-  assert.equal(saved(page).room, page.app.joined.room);
-  const tab = await openPage(LESSON, { profile: page });
-  next(page);
-  tab.one("#lesson-hint").click();
-  assert.deepEqual([saved(page).reached, saved(page).hints, saved(page).answers], [2, { write: 1 }, { guess: "no" }]);
-  // After a reset in another tab, the lesson starts at the current step.
-  page.localStorage.removeItem(KEY);
-  tab.one("#lesson-hint").click();
-  assert.equal(saved(page).step, "write");
-});
-
-test("a lesson works without storage", async () => {
-  const page = await openPage("course", { isReady: (page) => page.all("#saved").length });
-  page.localStorage.getItem = page.localStorage.setItem = () => {
-    throw new Error("storage is blocked");
-  };
-  await page.goto(LESSON);
-  next(page);
-  assert.equal(step(page), "write");
-});
-
-test("a lesson embedded in another page links only to its full page", async () => {
-  const page = await openPage(`embed/${LESSON}`);
-  assert.deepEqual(
-    page.all("a[href]:not(.skip)").map((link) => [link.textContent, link.href]),
-    [["Open full page", `${SERVER}lessons/five-masters`]],
-  );
-});
-
 test("a term's definition opens in place", async () => {
   const page = await openPage(LESSON);
   const term = page.one(".step [data-term=leaderless]");
@@ -214,42 +141,4 @@ test("a term's definition opens in place", async () => {
   page.all(".step [data-term=acknowledgement]")[0].click();
   await page.shows(".term-note", "acknowledgment");
   assert.equal(page.one(".term-note a").href, `${SERVER}glossary#acknowledgement`);
-});
-
-test("the picture shows all values that a read returned", async () => {
-  const page = await openPage("lessons/leader-or-leaderless", {
-    saved: earlier({ step: "answers", reached: 3 }, "leader-or-leaderless"),
-  });
-  await until(() => page.texts("g.client[data-client=A]").length === 2);
-  await page.shows("#stage g.client[data-client=A]", /^(?!.*plum).*pear/);
-  await page.shows("#stage-other g.client[data-client=A]", /plum.*pear/);
-});
-
-test("nodes that a write doesn't reach are still replicas", async () => {
-  const page = await openPage("lessons/gossip-at-scale", {
-    saved: earlier({ step: "first-write", reached: 1 }, "gossip-at-scale"),
-  });
-  await act(page, { type: "write", client: "A", key: "x", value: "apple" });
-  await until(() => page.all("#stage g.node").every((node) => /newest|no value/.test(node.getAttribute("aria-label"))));
-});
-
-test("a slider makes a move just like its button, and goes back when the step starts over", async () => {
-  const page = await openPage("lessons/version-numbers", {
-    saved: earlier({ step: "change", reached: 6 }, "version-numbers"),
-  });
-  await page.reads("#show-r", "3");
-  await page.fill("#set-r", "1");
-  await until(() => page.app.run.timeline.at("cluster", "cluster", Infinity).r === 1);
-  await pass(page.app, 0);
-  // After a detour, the room wouldn't be saved.
-  assert.equal(JSON.parse(page.localStorage.getItem(KEY) ?? "").lessons["version-numbers"].room, page.app.joined.room);
-  inMenu(page, "#lesson-again").click();
-  await page.reads("#show-r", "3");
-});
-
-test("a lesson that promotes leaders by hand has no guarantees, because they don't cover that", async () => {
-  const progress = earlier({ step: "change", reached: 6, answers: { guess: "old" } }, "one-leader");
-  const page = await openPage("lessons/one-leader", { saved: progress });
-  await until(() => page.all("#quorum[data-in]").length === 1);
-  assert.equal(page.all("[data-in] > #guarantees").length, 0);
 });

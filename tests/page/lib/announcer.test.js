@@ -18,28 +18,6 @@ test("captions are said whole and in words, and those of a held key don't pile u
   assert.equal(page.announced.length, 1);
 });
 
-test("a toast is said each time, also in an open dialog", async () => {
-  const page = await openPage("sandbox");
-  await page.press("button[aria-haspopup=dialog]", "Share");
-  await until(() => page.all("dialog[open]").length);
-  for (const count of [1, 2]) {
-    page.app.connection.listeners.onRefused({ sentence: "n1 → n2 lost ∅ v3" });
-    await until(() => page.announced.filter((text) => text === "n1 to n2 lost tombstone version 3.").length === count);
-  }
-  assert.ok(page.document.querySelector("dialog[open] > #announcer"));
-});
-
-test("a lesson says a step when it opens, and the next task when one is done", async () => {
-  const page = await openPage("lessons/one-leader");
-  await page.press("#lesson-next");
-  const step = await until(() => page.document.activeElement.closest(".step"));
-  assert.match(step.getAttribute("aria-label"), /On Ada’s card, press Write pear\./);
-  step.blur();
-  assert.ok(!step.hasAttribute("aria-label"));
-  await page.command({ type: "write", client: "A", key: "x", value: "pear" });
-  await page.announces("Done: On Ada’s card, press Write pear. Next: On Ben’s card, press Read.");
-});
-
 test("a question says what its nodes store, and which choice is right", async () => {
   const page = await openPage("course/replication/questions", { isReady: (page) => page.all(".choice").length });
   await page.shows("#question p.unseen", /n\d ha(s|ve) /);

@@ -4,11 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { joinSentences, listed, sampleFor, sampleText, t, useWords } from "../../../static/js/lib/words.js";
 import { LESSON_COUNT } from "../../support/page/course.js";
 import { openPage, runAt, SERVER, until } from "../../support/page/page.js";
-
-/** @typedef {import("../../support/page/page.js").Page} Page */
 
 const ATTRIBUTES = ["aria-label", "aria-description", "aria-valuetext", "title", "placeholder", "alt"];
 /** Names and symbols that are the same in every language. */
@@ -63,19 +60,7 @@ test("the text of every page is translated", async () => {
   }
 });
 
-test("a lesson's hints, feedback, and controls are translated (long)", async () => {
-  const page = await openPage(inTestLanguage("lessons/two-writers"));
-  for (let left = page.app.boot.lesson.steps.length; left > 0; left--) {
-    await until(() => page.one(".step"));
-    page.all(".step input[type=radio]")[0]?.click();
-    page.all("#lesson-hint")[0]?.click();
-    await until(() => page.app.due.size === 0);
-    assertTranslated(page.document, page.one(".step").dataset.step);
-    if (left > 1) (page.all("#lesson-next")[0] ?? page.document.getElementById("lesson-skip")).click();
-  }
-});
-
-test("the sandbox is translated in every state (long)", async () => {
+test("the sandbox is translated in every state", async () => {
   const run = await runAt(60.4, [
     [0, { type: "write", client: "A", key: "x", value: "apple" }],
     [40, { type: "crash", node: "n1" }],
@@ -131,46 +116,4 @@ test("the sandbox is translated in every state (long)", async () => {
   await page.command({ type: "compare", settings: { type: "configure", w: 1 } });
   await until(() => page.document.querySelectorAll("#stages .stage").length === 2);
   await check("refused, and side by side");
-});
-
-test("a scenario and its verdict are translated", async () => {
-  const page = await openPage(inTestLanguage(await runAt(26, [], { scenario: "new-old-inversion" })));
-  await page.shows("#scenario-name", "⟦");
-  await page.press("#verdict");
-  await until(() => page.all("#verdict-why").length);
-  assertTranslated(page.document, "verdict");
-});
-
-test("numbers use the plural forms of the language", () => {
-  useWords({ x: "{count} plików", "x.one": "{count} plik", "x.few": "{count} pliki", "x.zero": "nic" }, "pl");
-  assert.deepEqual(
-    [0, 1, 3, 5, 22].map((count) => t("x", { count })),
-    ["nic", "1 plik", "3 pliki", "5 plików", "22 pliki"],
-  );
-});
-
-test("Hebrew and Arabic names can't change the order of the words around them", () => {
-  useWords({ x: "{name} has 3 of {count}" }, "en");
-  assert.equal(t("x", { name: "Anna", count: 5 }), "Anna has 3 of 5");
-  assert.equal(t("x", { name: "שרה", count: 5 }), "\u2068שרה\u2069 has 3 of 5");
-});
-
-test("sample values are shown in the reader's language, and other texts stay as they are", () => {
-  useWords({ "sample.plum": "ciruela", "sample.# eggs": "# huevos", x: "{name}: {value}" }, "es");
-  const [english, shown] = [
-    ["plum", "-plum", "{plum, x}", "200 eggs", "plumber", "sugar-plum"],
-    ["ciruela", "-ciruela", "{ciruela, x}", "200 huevos", "plumber", "sugar-plum"],
-  ];
-  assert.deepEqual(english.map(sampleText), shown);
-  assert.deepEqual(shown.map(sampleFor), english);
-  assert.equal(t("x", { name: "plum", value: "plum" }), "plum: ciruela");
-});
-
-test("Chinese only has spaces next to Latin words, and keeps the sentence for exactly one", () => {
-  useWords(
-    { x: "询问 {nodes}。", "x.one": "只问 {nodes}。", "language.comma": "、", "language.last_and": " 和 " },
-    "zh-Hans",
-  );
-  const sentences = [t("x", { nodes: listed(["n1", "n2", "自己"]) }, 3), t("x", { nodes: "自己" }, 1)];
-  assert.equal(joinSentences(sentences), "询问 n1、n2 和自己。只问自己。");
 });

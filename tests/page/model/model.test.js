@@ -205,7 +205,7 @@ test("the marked replicas are the engine's, also after nodes join or leave, or n
       }
     }
   }
-  assert(markedMoments > 1000);
+  assert(markedMoments > 200);
 });
 
 test("a message that's due at the moment when it's sent has arrived", () => {

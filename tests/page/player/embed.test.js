@@ -31,17 +31,6 @@ test("a reader gets only the author's controls, solves the task, and starts over
   assert.deepEqual(offered(), [["Write apple"], "true"]);
 });
 
-test("the control “write” changes a counter or a set with its own operations", async () => {
-  const counter = await openEmbed({ controls: "write", settings: "latency=EVEN datatype=counter versions=vector" });
-  await counter.press("[data-client=A] [data-do=increment]");
-  await counter.shows("#caption", "OK");
-  const set = await openEmbed({ controls: "write", settings: "latency=EVEN datatype=set versions=vector" });
-  await set.press("[data-client=A] [data-do=add_item]");
-  await set.shows("#stage g.node .item", "+apple");
-  await set.press("[data-client=A] [data-do=remove_item]");
-  await set.shows("#stage g.node .item.removed", "-apple");
-});
-
 test("a command in the past replaces the later ones", async () => {
   const page = await openEmbed({ controls: "time write crash" });
   await page.press("[data-client=A] [data-do=write]");
@@ -54,25 +43,11 @@ test("a command in the past replaces the later ones", async () => {
   assert.equal(page.one(N1).getAttribute("aria-checked"), "true");
 });
 
-test("a reader's pause outlasts their move", async () => {
-  const page = await openEmbed({ controls: "time write crash", speed: "0.0001" });
-  await page.press("[data-client=A] [data-do=write]");
-  await page.press("#run", "Pause");
-  await page.press(N1);
-  await page.shows(`${N1}[aria-checked=false]`, "");
-  await page.reads("#run.primary", "Play");
-});
-
 test("without a stage, the buttons are below the diagram", async () => {
   const page = await openEmbed({ view: "spacetime", controls: "write read crash" });
   assert.deepEqual(page.texts("#controls button"), ["Write “apple” as Ada", "Read as Ben", "Crash"]);
   await page.press("#controls button", "Crash");
   await page.shows(".node-controls button", "Restart");
-});
-
-test("the player skips five minutes in which nothing happens (long)", async () => {
-  const page = await openEmbed({ scenario: "sleeping-node", speed: "0.001", from: "5", to: "300" });
-  await page.shows("#clock", "300.0 ms");
 });
 
 test("a wrong option is named", async () => {

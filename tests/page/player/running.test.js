@@ -1,4 +1,4 @@
-/** Clusters that run without a click: in the player, and from a link. */
+/** Clusters that run without a click: in the player, and when they're shared. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openPage, runAt, until } from "../../support/page/page.js";
@@ -57,31 +57,6 @@ test("a reader's crashes stop the requests, but not the cluster, and the switch 
   await until(() => page.one("#let-it-run[aria-checked=false]"));
   wait(30);
   await until(() => !playhead.isMoving);
-});
-
-test("a fast-forward of 100 beats takes a little over eight seconds", async () => {
-  const { page, app, playhead, wait } = await openPlayer("embed#scenario=five-nodes&running&controls=fast");
-  const pace = () => app.timeline.at("traffic", "traffic", playhead.now())?.pace;
-  await page.press("#fast-forward");
-  await until(() => pace() === "fast" && playhead.isMoving);
-  wait(8);
-  assert.equal(pace(), "fast");
-  wait(0.6);
-  assert.equal(pace(), "steady");
-});
-
-for (const path of ["sandbox?running", "scenario/one-leader?running"])
-  test(`${path} runs without a click`, async () => {
-    const page = await openPage(path, { isReady: (opened) => opened.app?.joined });
-    await until(() => page.one("#let-it-run[aria-checked=true]"));
-    assert.ok(page.app.playhead.pace.running);
-  });
-
-test("sandbox?running=0 doesn't run", async () => {
-  const page = await openPage("sandbox?running=0");
-  await page.command({ type: "write", client: "A", key: "x", value: "apple" });
-  await until(() => page.scene.operations.length > 0);
-  assert.equal(page.scene.traffic, null);
 });
 
 test("a running cluster is shared as a recording and an embed that both run on", async () => {

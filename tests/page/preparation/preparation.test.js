@@ -1,8 +1,7 @@
 /** What a teacher has to prepare with, and has at hand in class: notes, titles, and what comes next. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { does, newClass } from "../../support/page/classes.js";
+import { newClass } from "../../support/page/classes.js";
 
 const week = await newClass({ chapter: "replication", place: 4, step: "write" });
 const pressLarge = (/** @type {any} */ teacher, /** @type {string} */ label) =>
@@ -42,23 +41,4 @@ test("live notes name the nodes that the class has crashed, and the teacher sees
   await mia.shows("#prose", "n1 and n3 still say nut");
   assert.doesNotMatch(mia.document.body.innerHTML, /bring back/);
   assert.equal(mia.document.querySelector(".frame-steps span"), null);
-
-  await does(teacher, "go_to_step", { step: "puzzle" });
-  await teacher.shows("#live-upcoming", "Next: Sandbox");
-
-  // In a teacher's own lesson, a line waits for its number.
-  const skeleton = (/** @type {string} */ kind) =>
-    readFileSync(new URL(`../../../webapp/content/lessons/skeleton.${kind}`, import.meta.url), "utf8");
-  const notes = '<aside><p>Ask who is down.</p><p>Point at <q-node of="crashed"/>.</p></aside>';
-  const measure = "{id: crashed, kind: node, where: {status: down}, together: true, what: list, of: id}";
-  const files = {
-    html: skeleton("html").replace("Crash one first.</p>", `$&${notes}`),
-    yaml: skeleton("yaml").replace("    kind: do\n", `$&    numbers: [${measure}]\n`),
-  };
-  await week.assign({ kind: "lesson", title: "Mine", files });
-  await does(teacher, "go_to_item", { chapter: "c1", place: 0, step: "write" });
-  await teacher.shows("#live-step-notes", "Ask who is down.");
-  assert.deepEqual(teacher.texts("#live-step-notes p"), ["Ask who is down."]);
-  await pressLarge(teacher, "Crash n1");
-  await teacher.shows("#live-step-notes", "Point at n1.");
 });

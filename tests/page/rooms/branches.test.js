@@ -5,6 +5,8 @@ import { openPage, runAt, SERVER, textOf, until } from "../../support/page/page.
 
 const WRITE = { type: "write", client: "A", key: "x", value: "apple" };
 
+const sandbox = await openPage();
+
 test("a write in the past creates a branch, and the tree leads back", async () => {
   const page = await written();
   const viewer = await openPage(`r/${page.app.joined.room}`);
@@ -49,17 +51,6 @@ test("a write in the past creates a branch, and the tree leads back", async () =
   await page.gone("#sides, #stage-other");
 });
 
-test("the user can branch without a change", async () => {
-  const page = await written();
-  const { room } = page.app.joined;
-  page.key("Home");
-  await page.shows("#where", "In the past");
-  page.key("b");
-  await page.press("#branch-off", "Branch at 0.00 ms");
-  await until(() => page.app.joined.room !== room && page.scene.operations.length === 0);
-  assert.equal(page.all("dialog").length, 0);
-});
-
 test("another cluster repeats the run with other settings", async () => {
   const page = await written();
   await openDialog(page);
@@ -100,7 +91,7 @@ test("another cluster repeats the run with other settings", async () => {
 
 /** A paused run with a write, and all of its history. */
 async function written() {
-  const page = await openPage(await runAt(50, [[1, WRITE]]));
+  const page = await sandbox.switchTo(await runAt(50, [[1, WRITE]]));
   await until(() => page.app.run.starts_us === 0 && !page.app.run.waiting);
   return page;
 }

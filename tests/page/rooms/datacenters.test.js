@@ -4,8 +4,10 @@ import { test } from "node:test";
 import { read, START, write } from "../../support/page/datacenters.js";
 import { openPage, runAt, until } from "../../support/page/page.js";
 
+const sandbox = await openPage();
+
 test("a label cuts off its data center, and the panel sets levels and copies", async () => {
-  const page = await openPage(await runAt(40, [], START));
+  const page = await sandbox.switchTo(await runAt(40, [], START));
   const click = (...what) => page.one(...what).dispatchEvent(new page.window.MouseEvent("click", { bubbles: true }));
   await page.command({ type: "run" });
   await page.shows("[data-datacenter=Frankfurt]", "Frankfurt 3 copies");
@@ -34,18 +36,6 @@ test("a label cuts off its data center, and the panel sets levels and copies", a
   await until(() => page.texts("g.node[data-status=down] .name").join() === "n4,n5,n6");
 });
 
-test("only a cluster with levels has their controls", async () => {
-  const page = await openPage();
-  await page.gone("#set-write_level, .datacenter, .stage-actions small");
-  await page.command({ type: "configure", strategy: "cassandra" });
-  await page.shows(".stage-actions [data-do=read]", "QUORUM");
-  await page.fill("#set-n", "3");
-  await page.shows("#show-n", "3");
-  await until(() => page.scene.cluster.n === 3);
-  await page.command({ type: "configure", strategy: "client" });
-  await page.gone("#set-write_level, .stage-actions small");
-});
-
 test("captions and “Why?” count by level", async () => {
   const tokyo = {
     type: "partition",
@@ -64,7 +54,7 @@ test("captions and “Why?” count by level", async () => {
     [82, tokyo],
     [83, write("pear", { client: "B", level: "QUORUM" })],
   ];
-  const page = await openPage(await runAt(120, commands, START));
+  const page = await sandbox.switchTo(await runAt(120, commands, START));
   await until(() => page.app.view.timeline.from_us === 0);
   const at = async (at_ms, text) => {
     page.app.playhead.seek(at_ms * 1000);

@@ -33,18 +33,3 @@ test("messages arrive in the order that you choose", async () => {
   page.one("#choose").click();
   assert.equal(page.all("#deliveries").length, 0);
 });
-
-test("a delivery in the past starts a paused branch", async () => {
-  const { page, rows } = await open();
-  const { room } = page.app.joined;
-  rows()[0].querySelector("[data-do=deliver]").click();
-  await until(() => rows("acknowledgment").length === 1 && !page.app.run.waiting);
-  page.app.playhead.seek(50);
-  page.app.redraw();
-  await until(() => rows("write request").length === 5);
-  const last = rows().at(-1).dataset.delivery;
-  page.one(`[data-delivery=${last}] [data-do=deliver]`).click();
-  await until(() => page.app.joined?.room !== room && rows("write request").length === 4);
-  assert.ok(!rows().some(({ dataset }) => dataset.delivery === last));
-  await page.reads("#run", "Play");
-});

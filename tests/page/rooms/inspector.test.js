@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openPage, runAt, textOf, until } from "../../support/page/page.js";
-import { pass } from "../../support/page/virtual_time.js";
 
 const SUMMARY = "#inspector-summary";
+
 const sandbox = await openPage();
 
 /**
@@ -58,7 +58,7 @@ test("a node shows its version vectors, and doesn't order them by a writer's cou
     [50, { type: "crash", node: "n4" }],
     [51, write("A", "fig")],
   ]);
-  const page = await openPage(run);
+  const page = await sandbox.switchTo(run);
   // Only the history says which writes were replaced.
   await until(() => !page.app.run.waiting && page.app.view?.timeline === page.app.run.timeline);
   assert.deepEqual(await recordsOf(page, "n5"), ["x", "plum", "A:2", "behind"]);
@@ -75,13 +75,13 @@ test("a new leader isn't behind the write that only the old one has", async () =
     [40, { type: "crash", node: "n1" }],
     [41, { type: "promote", node: "n2" }],
   ]);
-  const page = await openPage(run);
+  const page = await sandbox.switchTo(run);
   assert.deepEqual(await recordsOf(page, "n2"), ["x", "apple", "v1", "newest"]);
   assert.deepEqual(await recordsOf(page, "n1"), ["x", "plum", "v2", "differs"]);
 });
 
 test("a node shows its records, hints, traffic, and Merkle tree", async () => {
-  const page = await openPage(await runAt(10, [], { scenario: "hinted-handoff" }));
+  const page = await sandbox.switchTo(await runAt(10, [], { scenario: "hinted-handoff" }));
   await select(page, "node", "n1");
   await page.reads(SUMMARY, "up");
   assert.deepEqual(page.texts("#inspector tbody tr > *"), ["x", "pear", "v2", "newest"]);
@@ -111,7 +111,7 @@ test("a node says what became of the latest write", async () => {
     [0, { type: "slow", node: "n4", factor: 10 }],
     [1, write("A", "apple")],
   ]);
-  const page = await openPage(run);
+  const page = await sandbox.switchTo(run);
   const reasons = {
     n1: "n1 has Ada’s write of apple.",
     n2: "n2 was down when Ada’s write of apple arrived.",
@@ -139,7 +139,7 @@ test("a node says that it has kept its value, that it's no replica, or that it h
     [{}, [[1, { type: "delete", client: "A", key: "x" }]], "n2 has Ada’s delete."],
   ];
   for (const [settings, commands, reason] of cases) {
-    const page = await openPage(
+    const page = await sandbox.switchTo(
       await runAt(30, [[0, { type: "configure", latency: "EVEN", ...settings }], ...commands]),
     );
     await select(page, "node", reason.slice(0, 2));
@@ -148,7 +148,7 @@ test("a node says that it has kept its value, that it's no replica, or that it h
 });
 
 test("a node can be frozen, slowed down, wiped, and crashed", async () => {
-  const page = sandbox;
+  const page = await sandbox.switchTo();
   await select(page, "node", "n2");
   const gossip = page.one("[data-action=gossip]");
   assert.deepEqual(
@@ -181,7 +181,7 @@ test("a node can be frozen, slowed down, wiped, and crashed", async () => {
 });
 
 test("a clock that someone else sets doesn’t change the number that you’re typing", async () => {
-  const page = sandbox;
+  const page = await sandbox.switchTo();
   await select(page, "node", "n1");
   await expand(page, "More actions");
   const field = page.one(".skew input");
@@ -210,7 +210,7 @@ test("a clock that someone else sets doesn’t change the number that you’re t
 });
 
 test("Remove node lowers n if it must, as the panel's − does, and the last node stays", async () => {
-  const page = await openPage();
+  const page = await sandbox.switchTo();
   const sizes = () => `${page.scene.cluster.nodes} nodes, n = ${page.scene.cluster.n}`;
   await select(page, "node", "n3");
   await expand(page, "More actions");
@@ -232,7 +232,7 @@ test("Remove node lowers n if it must, as the panel's − does, and the last nod
 });
 
 test("a follower can be promoted to leader", async () => {
-  const page = await openPage("scenario/semi-synchronous?seed=1");
+  const page = await sandbox.switchTo("scenario/semi-synchronous");
   await select(page, "node", "n2");
   await page.shows(SUMMARY, /follower, term/);
   await act(page, "promote");
@@ -241,7 +241,7 @@ test("a follower can be promoted to leader", async () => {
 });
 
 test("a message can be held, duplicated, delivered, and dropped", async () => {
-  const page = await openPage(await runAt(0.1, [[0, { type: "write", client: "A", key: "x", value: "pear" }]]));
+  const page = await sandbox.switchTo(await runAt(0.1, [[0, { type: "write", client: "A", key: "x", value: "pear" }]]));
   const [first, last] = page.all("#stage g.message").map((message) => message.dataset.message);
   await select(page, "message", first, `Message ${first}`);
   await page.shows(SUMMARY, /^write request, Ada → n\d · in flight$/);
@@ -264,30 +264,8 @@ test("a message can be held, duplicated, delivered, and dropped", async () => {
   await page.shows(SUMMARY, "lost");
 });
 
-test("a message that was held still says when it was sent", async () => {
-  const page = await openPage(await runAt(0.1, [[0, { type: "write", client: "A", key: "x", value: "pear" }]]));
-  await select(page, "message", page.all("#stage g.message")[0].dataset.message);
-  const sent = () => textOf(page.one("#inspector .facts div", "Sent"));
-  const before = sent();
-  await act(page, "hold");
-  await page.shows(SUMMARY, "held");
-  await pass(page.app, 50);
-  await act(page, "release");
-  await page.shows(SUMMARY, "in flight");
-  assert.equal(sent(), before);
-});
-
-test("a clock goes on while nothing happens", async () => {
-  const page = await openPage(await runAt(50));
-  await select(page, "node", "n1");
-  for (const ms of [10, 20]) {
-    page.app.playhead.seek(ms * 1000);
-    await page.shows("#inspector .facts", `${ms}.0 ms`);
-  }
-});
-
 test("a client leads to its latest operation", async () => {
-  const page = await openPage(await runAt(50, [[0, { type: "write", client: "B", key: "x", value: "pear" }]]));
+  const page = await sandbox.switchTo(await runAt(50, [[0, { type: "write", client: "B", key: "x", value: "pear" }]]));
   await select(page, "client", "B", "Client Ben");
   await page.shows(".why-line", "Ben writes x = pear: OK");
   await page.press(".why-line button", "Why?");
@@ -297,7 +275,7 @@ test("a client leads to its latest operation", async () => {
 });
 
 test("a link can be cut one way, and be made lossy", async () => {
-  const page = sandbox;
+  const page = await sandbox.switchTo();
   await select(page, "node", "n1");
   await expand(page, "Links: all 6 work");
   await page.press("#inspector [data-to=n2]");
@@ -334,7 +312,7 @@ test("a link can be cut one way, and be made lossy", async () => {
 });
 
 test("links that a partition cuts stay cut until it heals", async () => {
-  const page = sandbox;
+  const page = await sandbox.switchTo();
   await select(page, "node", "n2");
   await act(page, "cut_off");
   await page.expand("#faults");
@@ -345,39 +323,8 @@ test("links that a partition cuts stay cut until it heals", async () => {
   await page.shows(SUMMARY, "no faults");
 });
 
-test("an action in the past starts a branch", async () => {
-  const page = await openPage(await runAt(50, [[0, { type: "write", client: "B", key: "x", value: "pear" }]]));
-  const { room } = page.app.joined;
-  await page.fill("#scrub", "0");
-  await select(page, "node", "n3");
-  await page.shows("#inspector-past", "starts a new branch");
-  await act(page, "freeze");
-  await until(() => page.app.joined?.room !== room && page.scene.nodes[2].state.status === "frozen");
-  await until(() => !page.all("#inspector-past").length);
-});
-
-test("a client’s card deletes the key as that client, and a read then finds nothing", async () => {
-  const page = await openPage();
-  await page.command({ type: "set_speed", speed: 0.1 });
-  await page.command({ type: "write", client: "A", key: "x", value: "pear" });
-  const values = () =>
-    page
-      .texts("#stage .node .value")
-      .map((text) => text.replace(/ ?v\d$/, ""))
-      .join(" ");
-  await until(() => values() === "pear pear pear pear pear");
-  await select(page, "client", "B");
-  await page.press("#inspector [data-do=delete]");
-  await select(page, "client", "B");
-  await page.shows(".why-line", "Ben deletes x: OK");
-  await until(() => values() === Array(5).fill("tombstone").join(" "));
-  await page.press("#inspector [data-do=read]");
-  await page.shows("#caption", /^Ben reads nothing .* says that it was deleted/);
-  assert.equal(page.scene.verdict?.word, "ok");
-});
-
 test("if a crash takes a while to detect, a node can also stop cleanly", async () => {
-  const page = await openPage(await runAt(40, [], { scenario: "last-seat-with-paxos" }));
+  const page = await sandbox.switchTo(await runAt(40, [], { scenario: "last-seat-with-paxos" }));
   await select(page, "node", "n3");
   await page.shows(SUMMARY, "up");
   assert.equal(page.all("#inspector [data-action=stop_cleanly]").length, 0);

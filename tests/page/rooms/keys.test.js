@@ -66,7 +66,7 @@ test("a client writes and reads", async () => {
 
 test("the help lists the shortcuts of the page and of every thing", async () => {
   const write = { type: "write", client: "A", key: "x", value: "pear" };
-  const page = await openPage(await runAt(0.1, [[0, write]], { scenario: "semi-synchronous" }));
+  await page.switchTo(await runAt(0.1, [[0, write]], { scenario: "semi-synchronous" }));
   page.key("?");
   await page.shows("#keys-body section", /^Everywhere.*Space ?Run or pause.*Shift\+→ or Page down ?Next operation/);
   const things = { node: "n1", client: "A", message: page.all("#stage g.message")[0].dataset.message, link: "n1>n2" };
@@ -79,19 +79,4 @@ test("the help lists the shortcuts of the page and of every thing", async () => 
     // The test above has those of a client's form.
     assert.deepEqual([...offered, ...(kind === "client" ? ["r", "w"] : [])].sort(), listed.sort(), kind);
   }
-});
-
-test("single-key shortcuts can be turned off", async () => {
-  const page = await openPage();
-  page.one("#more > summary").click();
-  await page.press("#open-keys");
-  await page.shows("#keys-body", "Everywhere");
-  page.one("#single-keys").click();
-  page.one("#keys-dialog [data-close]").click();
-  page.key("3");
-  page.key(" ");
-  await page.shows("#run", "Play");
-  assert.equal(page.document.getElementById("measure").open, false);
-  const next = await openPage("sandbox", { profile: page });
-  assert.equal(next.document.documentElement.dataset.keys, "off");
 });

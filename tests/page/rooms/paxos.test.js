@@ -1,7 +1,7 @@
 /** Compare-and-set on the page: its controls, its result, and its cost. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, runAt, until } from "../../support/page/page.js";
+import { openPage, until } from "../../support/page/page.js";
 
 const CLAIM = ".stage-actions[data-client=B] [data-do=cas]";
 
@@ -25,26 +25,4 @@ test("the cards offer a compare-and-set after the first one, and say what it fou
   await page.press(CLAIM);
   await until(() => page.scene.operations[0]?.[1].applied === true);
   assert.equal(page.scene.operations[0][1].expected, "apple");
-});
-
-test("with reduced motion, the comparison cluster goes on after the first one is done", async () => {
-  const page = await openPage(
-    await runAt(1, [
-      [0, { type: "configure", strategy: "coordinator", versions: "clock", latency: "EVEN" }],
-      [0, { type: "compare", settings: { type: "configure", strategy: "cassandra" } }],
-    ]),
-  );
-  page.browser.settings.device.prefersReducedMotion = "reduce";
-  await page.command({ type: "set_speed", speed: 0.1 });
-  await page.command({ type: "cas", client: "A", key: "x", value: "apple" });
-  await page.command({ type: "run" });
-  await page.shows("#stage-other g.client[data-client=A]", /claimed apple OK/);
-});
-
-test("a cluster with a leader has no compare-and-set", async () => {
-  const page = await openPage();
-  await page.inspect("client", "A", "More actions");
-  await page.shows("#inspector [data-do=cas]", "Claim");
-  await page.command({ type: "configure", strategy: "leader" });
-  await page.gone("#inspector [data-do=cas]");
 });

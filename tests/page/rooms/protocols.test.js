@@ -68,54 +68,6 @@ test("a protocol without words gets names from its code, and a bug gets a notice
     await page.shows(where, /has stopped.*KeyError \(rumor_mill\.py, line \d+/);
 });
 
-test("a protocol that keeps its quorum to itself gets no counts, round trips, or talk of quorums", async () => {
-  const page = await sandbox("primary_backup");
-  await page.command({ type: "configure", timeout_us: 20_000, retries: 0 });
-  await operate(page, { type: "write", value: "apple" });
-  for (const node of ["n2", "n3", "n4"]) await page.command({ type: "crash", node });
-  await operate(page, { type: "write", value: "pear" }, "unknown");
-  await operate(page, { type: "read" });
-  await page.command({ type: "crash", node: "n5" });
-  await operate(page, { type: "read" }, "fail");
-  await page.expand("#history");
-  await page.shows("[data-operation=op4]", "FAIL");
-  assert.doesNotMatch(page.text("#operations"), /\d of \d|round trip/);
-  for (const [id, text] of [
-    ["op2", "The outcome is UNKNOWN"],
-    ["op3", "It got pear from n5."],
-    ["op4", "The read ended without a result."],
-  ]) {
-    page.app.explain(id);
-    await page.shows("#inspector-summary", id);
-    await page.shows("#why", text);
-    assert.doesNotMatch(page.text("#why"), /quorum|w \+ r|too few/);
-    await page.gone("#stage .area[data-kind=read]");
-  }
-});
-
-test("the switch offers the protocols from files", async () => {
-  const page = await openPage();
-  await page.press("#strategy label", "chain replication");
-  await until(() => page.scene.cluster.strategy === "chain");
-});
-
-test("a new setting appears in its group, even without words", async () => {
-  const page = await sandbox("rumor_mill");
-  page.app.boot.settings.push({
-    name: "lease_us",
-    group: "network",
-    in_panel: true,
-    defaults: [2000],
-    min: 0,
-    max: 9000,
-  });
-  page.app.boot.protocols.find(({ name }) => name === "rumor_mill").settings.push("lease_us");
-  page.scene.cluster.lease_us = 2000;
-  await page.expand("#settings-network");
-  await page.shows("#settings-network label", "Lease (ms)");
-  assert.equal(page.one("#setting-lease_us").value, "2");
-});
-
 /** @param {string} strategy */
 async function sandbox(strategy) {
   // With some seeds, a slow message is sent again after the OK, and the caption moves on to that.

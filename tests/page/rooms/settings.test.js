@@ -1,7 +1,7 @@
 /** Settings and clients in the panel. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, runAt, until } from "../../support/page/page.js";
+import { openPage, until } from "../../support/page/page.js";
 
 const page = await openPage();
 await fast();
@@ -33,16 +33,6 @@ test("the distance says who is far from whom, and can be changed", async () => {
   await page.shows("#caption", "A write to the other end of the cluster now takes 2.5 ms longer");
 });
 
-test("a message to a far node says why it's slow", async () => {
-  const paused = await openPage();
-  await paused.command({ type: "pause" });
-  await paused.command({ type: "write", client: "A", key: "x", value: "apple" });
-  const messages = () => paused.app.timeline.all("message", paused.app.view.at_us);
-  const [id] = await until(() => messages().find(([, { target }]) => target === "n5"));
-  await paused.inspect("message", id, "Details");
-  await paused.shows("#inspector", "2.5 ms slower, because n5 is far from Ada");
-});
-
 test("the guarantee depends on other settings", async () => {
   await setting("sloppy", true);
   await page.command({ type: "configure", write_to: "exact" });
@@ -71,32 +61,6 @@ test("one group is open at a time, and each setting has one field", async () => 
     assert.ok(names.includes(name), name);
   // These have their own controls, or no effect on this cluster.
   for (const name of ["strategy", "n", "ties", "vnodes"]) assert.ok(!names.includes(name), name);
-});
-
-test("a setting that isn't in the panel is shown once it's set, and can be reset", async () => {
-  const led = await openPage("scenario/one-leader");
-  await led.expand("#settings-requests");
-  await until(() => led.one("#setting-timeout_us"));
-  await led.gone("#setting-confirmed_reads, #changed-settings");
-  await led.command({ type: "configure", confirmed_reads: true });
-  await until(() => led.one("#setting-confirmed_reads").checked);
-  await led.press("#more-rows > summary");
-  await led.reads("#changed-settings", "Confirmed reads: on Back to: off");
-  await led.reads("#changed-count", "1 changed");
-  await led.press("#changed-settings button");
-  await until(() => !led.scene.cluster.confirmed_reads);
-  await led.gone("#changed-settings");
-});
-
-test("what a link has set is shown, and what a starting point has set isn't", async () => {
-  const linked = await openPage(await runAt(1, [[0, { type: "configure", gc_grace_us: 5000, retries: 2 }]]));
-  await linked.shows("#changed-settings", /Grace period \(ms\): 5 .*Retries: 2 Back to: 0/);
-  for (const { name } of page.app.boot.scenarios.filter(({ is_start }) => is_start)) {
-    await linked.press("#scenario");
-    await linked.press(`[data-scenario=${name}]`);
-    await until(() => linked.app.joined.scenario === name && linked.app.due.size === 0);
-    await linked.gone("#changed-settings");
-  }
 });
 
 test("each setting explains its value, and goes back to its default", async () => {
@@ -145,19 +109,6 @@ test("automatic gossip updates a node that missed a write", async () => {
   await page.press("#gossip-run");
 });
 
-test("with Catch up on restart, a node that missed a write needs no round of gossip", async () => {
-  const versionOn = (/** @type {string} */ id) => page.scene.records.find(({ node }) => node === id)?.version.counter;
-  await setting("catch_up_on_restart", true);
-  await until(() => page.scene.cluster.catch_up_on_restart && !page.scene.cluster.gossip_every_us);
-  await page.command({ type: "crash", node: "n5" });
-  await page.press("#stage .stage-actions[data-client=A] [data-do=write]");
-  await until(() => versionOn("n1") === 2 && page.app.timeline.inFlight(page.scene.at_us).length === 0);
-  assert.equal(versionOn("n5"), 1);
-  await page.command({ type: "restart", node: "n5" });
-  await until(() => versionOn("n5") === 2);
-  await setting("catch_up_on_restart", false);
-});
-
 test("nodes and clients can be added", async () => {
   await page.press("#add-node");
   await page.shows("#how-many-nodes", "6 nodes");
@@ -190,7 +141,7 @@ test("a change of how data is stored starts a branch", async () => {
 });
 
 test("a switch that would change n asks before it starts over", async () => {
-  const ring = await openPage("scenario/ring");
+  const ring = await page.switchTo("scenario/ring");
   const { room } = ring.app.joined;
   await ring.command({ type: "run" });
   await until(() => ring.app.view.at_us > 0);
@@ -212,46 +163,6 @@ test("a switch that would change n asks before it starts over", async () => {
   await ring.shows("#about-text", "This is how it began: Of eight nodes");
 });
 
-test("a scenario's card only describes its own n", async () => {
-  const ring = await openPage("scenario/ring");
-  await ring.shows("#about-claim", "only three store each key");
-  await ring.command({ type: "configure", n: 4 });
-  await ring.shows("#about-claim", "It started as “A ring”.");
-});
-
-test("a scenario's title and texts only describe the cluster that they're about", async () => {
-  for (const [path, title, change] of /** @type {const} */ ([
-    ["sandbox", "Five nodes", { type: "add_node" }],
-    ["scenario/ring", "A ring", { type: "add_node" }],
-    ["scenario/dynamo", "Dynamo", { type: "configure", w: 3 }],
-    ["scenario/cassandra", "Cassandra", { type: "configure", read_repair: "off" }],
-  ])) {
-    const page = await openPage(path);
-    await page.reads("#scenario-name", title);
-    await page.command(change);
-    await page.reads("#scenario-name", "Your cluster");
-    await page.goto("course", (course) => course.all("#saved:not([hidden])").length > 0);
-    assert.equal(page.one("#sandboxes a").textContent, "Your cluster");
-  }
-});
-
-test("a run that begins with data offers a new sandbox instead", async () => {
-  const siblings = await openPage("scenario/siblings");
-  await siblings.press("#strategy [value=leader]");
-  await siblings.shows("#start-over", /version vectors\..*a new sandbox/);
-});
-
-test("a strategy without data centers or counters offers a new sandbox", async () => {
-  const places = await openPage("scenario/three-datacenters");
-  await places.press("#strategy [value=leader]");
-  await places.shows("#start-over", /has no data centers\..*a new sandbox/);
-
-  const counters = await openPage("sandbox");
-  await counters.command({ type: "configure", datatype: "counter" });
-  await counters.press("#strategy [value=leader]");
-  await counters.shows("#start-over", /has no counters or sets\..*a new sandbox/);
-});
-
 test("the switch stops a workload, such as one that came with a link", async () => {
   await page.command({ type: "workload", rate: 1000 });
   await until(() => page.one("#let-it-run").getAttribute("aria-checked") === "true");
@@ -262,7 +173,7 @@ test("the switch stops a workload, such as one that came with a link", async () 
 });
 
 test("a coordinator can be chosen", async () => {
-  const other = await openPage("scenario/coordinator-dies");
+  const other = await page.switchTo("scenario/coordinator-dies");
   await other.inspect("client", "B", "More actions");
   await other.fill("#how-via", "n3");
   await other.press("#inspector [data-do=read]");

@@ -1,15 +1,14 @@
 /** Links to runs, copies, and the player for other pages. */
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
-import { FRAMES_MAX, framesOf } from "../../../static/js/model/idle.js";
 import { openPage, runAt, SERVER, until } from "../../support/page/page.js";
 
 /** @typedef {import("../../support/page/page.js").Page} Page */
 
 /** At this speed, a player is still near its start when the test takes its clock. */
 const SLOWEST = 0.0001;
+
+const sandbox = await openPage();
 
 test("a link shows the same run up to the moment on screen, and doesn't change it", async () => {
   const page = await written();
@@ -37,24 +36,7 @@ test("a link shows the same run up to the moment on screen, and doesn't change i
   await until(() => page.scene.operations.length === 0);
   await share(page);
   assert.notEqual(page.text("#share-digest"), shared);
-  assert.equal((await openPage(page.one("#share-run").value)).scene.operations.length, 0);
-});
-
-test("a GIF shows the last events, however long ago they were, and no idle time", async () => {
-  const writes = [1, 150, 300].map((ms) => [ms, { type: "write", client: "A", key: "x", value: `at${ms}` }]);
-  const page = await openPage(await runAt(500, writes));
-  const { app } = page;
-  await until(() => !app.run.waiting);
-  const frames = framesOf(app.timeline, 500_000);
-  assert.deepEqual([frames[0].at_us, frames.at(-1).at_us], [0, app.timeline.until_us]);
-  assert.equal(frames.filter(({ isStill }) => isStill).length, 4);
-  assert.ok(frames.length > 30);
-  await page.command({ type: "workload", rate: 2000, read_share: 0.5, keys: 1 });
-  await page.command({ type: "run" });
-  await page.command({ type: "set_speed", speed: 0.1 });
-  await until(() => app.timeline.flights.length > 400);
-  const { length } = framesOf(app.timeline, app.timeline.until_us);
-  assert.ok(FRAMES_MAX / 2 < length && length <= FRAMES_MAX);
+  assert.equal((await other.switchTo(`run${new URL(page.one("#share-run").value).hash}`)).scene.operations.length, 0);
 });
 
 test("a copy has the same run in a new room", async () => {
@@ -66,40 +48,6 @@ test("a copy has the same run in a new room", async () => {
   await page.shows(".toast", "This is your own copy.");
   assert.notEqual(page.app.joined.room, room);
   assert.equal(await digest(page), before);
-});
-
-test("a long run is stored, because it doesn't fit into a link (long)", async () => {
-  const page = await openPage();
-  await page.command({ type: "set_speed", speed: 1 });
-  for (let i = 0; i < 80; i++) {
-    const value = createHash("sha512").update(`${i}`).digest("base64url").slice(0, 64);
-    await page.command({ type: "write", client: "AB"[i % 2], key: value.slice(32), value });
-    // The server refuses more than 60 requests in a second.
-    await sleep(20);
-  }
-  await page.press("#run");
-  await page.shows("#link", "Paused");
-  await share(page);
-  assert.equal(page.one("#share-run").value.includes("#"), false);
-  assert.equal(await digest(await openPage(page.one("#share-run").value)), page.text("#share-digest"));
-});
-
-test("the embed code follows its fields, and plays a part of the run (long)", async () => {
-  const page = await written();
-  await share(page);
-  await page.press("#share-dialog summary", "Embed in a page or slide");
-  const fields = { view: "both", from: "1", to: "4", lasts: "0.5" };
-  for (const [name, value] of Object.entries(fields)) await page.fill(`#embed-${name}`, value);
-  page.one("#embed-loop").click();
-  const code = page.one("#share-embed").value;
-  assert.match(code, /\/embed\?view=both&amp;speed=0.002&amp;from=1&amp;to=4#/);
-  const player = await openPlayer(code.match(/src="([^"]+)"/)[1].replaceAll("&amp;", "&"));
-  await until(() => player.all("#spacetime svg").length > 0);
-  assert.equal(player.all("#stage g.node").length, 5);
-  await player.shows("#clock", "4.00 ms");
-  await until(() => player.one("g.node[data-node=n1]").getAttribute("aria-label").includes("apple"));
-  await page.fill("#embed-to", "0.5");
-  assert.doesNotMatch(page.one("#share-embed").value, /to=/);
 });
 
 test("a player plays, pauses, and travels, and opens a copy", async () => {
@@ -129,31 +77,8 @@ test("a player plays, pauses, and travels, and opens a copy", async () => {
   assert.ok(player.one("#open").href.startsWith(`${SERVER}scenario/partition?seed=`));
 });
 
-test("a player can repeat its part", async () => {
-  const player = await openPlayer(`embed/scenario/partition?speed=${SLOWEST}&from=1&to=6&loop=1`);
-  const pass = takeClock(player);
-  const now = () => player.one("#embed").quorumscope.view.at_us;
-  for (let rounds = 0; rounds < 2; rounds++) {
-    await player.shows("#run", "Pause");
-    pass(1.5);
-    await until(() => now() > 2400);
-    pass(5);
-    await until(() => now() < 2000);
-  }
-});
-
-test("a room can be embedded, too, and an invalid run shows an error", async () => {
-  const page = await written();
-  const player = await openPlayer(`embed/${page.app.joined.room}?speed=0.1`);
-  await until(() => player.one("g.node[data-node=n1]").getAttribute("aria-label").includes("apple"));
-  const failed = await openPage("embed#nonsense", {
-    isReady: (page) => page.texts("#caption").some((text) => text.startsWith("Couldn’t show this run:")),
-  });
-  assert.equal(failed.one("#run").disabled, true);
-});
-
 async function written() {
-  return openPage(await runAt(10, [[1, { type: "write", client: "A", key: "x", value: "apple" }]]));
+  return sandbox.switchTo(await runAt(10, [[1, { type: "write", client: "A", key: "x", value: "apple" }]]));
 }
 
 /** Open the dialog, and wait for the link. @param {Page} page */

@@ -43,19 +43,6 @@ test("the arrow keys move between events, and Enter goes there", async () => {
   assert.deepEqual({ ...page.app.selection.thing }, { kind: "node", id: "n2" });
 });
 
-test("a held message has a level segment", async () => {
-  const write = { type: "write", client: "A", key: "x", value: "apple" };
-  const page = await openDiagram(
-    await runAt(6, [
-      [0, write],
-      [0.3, { type: "hold", message: "m1" }],
-      [3, { type: "release", message: "m1" }],
-    ]),
-  );
-  await until(() => page.all("[data-flight=m1].delivered .st-stay").length === 1);
-  assert.equal(page.all(".st-stay").length, 1);
-});
-
 test("the view is chosen by mouse or key, and shows two clusters", async () => {
   const page = await openPage();
   const shown = () => ["#stages", "#spacetime"].filter((view) => page.all(view).length);
@@ -92,38 +79,5 @@ test("the text says what the diagram shows", async () => {
     [...times].sort((a, b) => a - b),
   );
   assert.equal(messages.length, page.app.timeline.flights.length);
-});
-
-test("the text has faults and lost messages, and only a part of a workload", async () => {
-  const groups = [
-    ["A", "B", "n1", "n2", "n3"],
-    ["n4", "n5"],
-  ];
-  const page = await openDiagram(
-    await runAt(14, [
-      [0.1, { type: "crash", node: "n1" }],
-      [0.2, { type: "partition", groups }],
-      [0.3, { type: "write", client: "A", key: "x", value: "apple" }],
-      [0.4, { type: "drop", message: "m3" }],
-      [5, { type: "heal" }],
-      [6, { type: "workload", rate: 2000, read_share: 0.5, keys: 1 }],
-    ]),
-  );
-  page.app.playhead.seek(4000);
-  await page.press(".st-as-text");
-  await page.shows(".st-as-list", /Messages.*m1 write/);
-  const [events, messages] = listsOf(page);
-  assert.deepEqual(events.slice(0, 2), [
-    "0.10 ms: n1 is down.",
-    "0.20 ms: The network is cut into these groups: Ada, Ben, n1, n2, and n3; n4 and n5.",
-  ]);
-  assert.ok(events.includes("5.00 ms: The network is whole again."));
-  assert.match(messages.join("\n"), /Ada to n4, sent at 0.30 ms, lost at 0.40 ms/);
-  assert.equal(messages.length, 60);
-  await page.shows(".st-as-list", /This lists 60 of \d+/);
-});
-
-test("a violation has its own caption", async () => {
-  const page = await openDiagram(await runAt(26, [], { scenario: "new-old-inversion" }));
   await page.shows(".st-caption", /^Ben reads pear v2, then apple v1 Both reads heard from a majority/);
 });

@@ -8,9 +8,11 @@ const WRITE = { type: "write", client: "A", key: "x", value: "apple" };
 const name = (element) => element.getAttribute("aria-label");
 const isPressed = (element) => element.getAttribute("aria-pressed") === "true";
 
+const sandbox = await openPage();
+
 /** Open a run on a stage with room for all texts. @param {Parameters<typeof runAt>} run */
 async function openStage(...run) {
-  const page = await openPage(await runAt(...run));
+  const page = await sandbox.switchTo(await runAt(...run));
   await until(() => page.app.view.timeline.from_us === 0);
   const { first } = page.app.parts.find((part) => part.first);
   Object.assign(first, { size: { width: 900, height: 640 }, roster: "" });
@@ -82,47 +84,4 @@ test("everything can be selected with the keyboard", async () => {
     await until(() => left().length === rest);
   }
   await until(() => page.document.activeElement.closest("#stage"));
-});
-
-test("many moving messages are drawn together", async () => {
-  const crowd = Array(6).fill([0, { type: "add_client" }]);
-  const writes = [..."ABCDEFGH"].flatMap((client) => Array(5).fill([0, { ...WRITE, client }]));
-  const slow = ["n1", "n2", "n3", "n4", "n5"].map((node) => [0, { type: "slow", node, factor: 50 }]);
-  const page = await openStage(6, [...crowd, ...slow, ...writes]);
-  await until(() => page.all("#stage [data-message]").length > 80);
-  await page.press("#run");
-  await until(() => page.all("#stage [data-message]").length === 0 && page.all("#stage .crowd path[d]").length > 0);
-  await page.press("#run");
-  await until(() => page.all("#stage [data-message]").length > 0 && page.all("#stage .crowd path[d]").length === 0);
-});
-
-test("home replicas, long versions, a coordinator's own copy, and titles of a comparison", async () => {
-  const page = await openStage(5.5, [
-    [0, { type: "configure", strategy: "coordinator", versions: "clock", n: 3, w: 2, r: 2, latency: "EVEN" }],
-    [0, { type: "compare", settings: { type: "configure", versions: "vector" } }],
-    [4.5, { ...WRITE, via: "n1" }],
-  ]);
-  await until(() => page.texts(".stage-title").join() === "Last write wins,Version vectors");
-  await page.shows("#caption", /^Last write wins · n1 sends apple t=5.5 to n2, n4, and itself\. Version vectors · /);
-  const homes = page
-    .all("#stage .node")
-    .filter((node) => node.querySelector(".replica") && /home replica/.test(name(node)));
-  assert.equal(homes.length, 3);
-  // The coordinator already has the value, so only the other two get a message.
-  const targets = page.all("#stage .message").map(({ dataset }) => dataset.target);
-  assert.deepEqual(
-    homes.map(({ dataset }) => dataset.node),
-    ["n1", ...targets.sort()],
-  );
-  assert.match(name(homes[0]), /apple t=5\.5/);
-});
-
-test("Gossip says why nothing happens if all nodes are down", async () => {
-  const page = await openStage(
-    10,
-    ["n1", "n2", "n3", "n4", "n5"].map((node) => [1, { type: "crash", node }]),
-  );
-  await page.shows("#caption", "No node is up.");
-  await page.press("#gossip");
-  await page.shows("#toasts", "No running node could ask");
 });

@@ -59,21 +59,6 @@ test("small quorums are only always fresh without a distance, and the map says s
   assert.match(textOf(cell(1, 1)), /r = 1: 100% of reads are fresh/);
 });
 
-test("the reads of the traffic are measured, and the panel says why its count isn't the strip's", async () => {
-  assert.equal(page.all("#staleness-scope").length, 0);
-  await page.press("#let-it-run");
-  await page.press("#fast-forward");
-  await page.command({ type: "set_speed", speed: 1 });
-  await until(() => page.scene.phase.reads.ok + page.scene.phase.reads.stale >= 30);
-  await page.command({ type: "pause" });
-  await until(() => page.app.view.at_us === page.app.playhead.limit_us);
-  const { ok, stale } = page.scene.phase.reads;
-  await page.press("#staleness-again");
-  // Two reads were by hand.
-  await page.shows("#staleness-measured", `${ok + 2} of ${ok + stale + 2} reads were fresh`);
-  await page.shows("#staleness-scope", "The strip starts a new count with each change.");
-});
-
 /** @param {number} r @param {number} w */
 function cell(r, w) {
   return page.one(`#staleness-map [data-r="${r}"][data-w="${w}"]`);

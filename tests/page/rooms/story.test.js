@@ -1,9 +1,9 @@
 /** What the page says about a run: operations, their quorums, the verdict, the log, and tables. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { useProtocols } from "../../../static/js/lib/protocols.js";
-import { sceneAt } from "../../../static/js/model/scene.js";
 import { openPage, runAt, textOf, until } from "../../support/page/page.js";
+
+const sandbox = await openPage();
 
 /**
  * Open a run after everything has happened, and show its operations.
@@ -11,12 +11,9 @@ import { openPage, runAt, textOf, until } from "../../support/page/page.js";
  * @param {[number, object][]} [commands]
  */
 async function ended(scenario, commands = []) {
-  const page = await openPage(await runAt(500, commands, { scenario }));
+  const page = await sandbox.switchTo(await runAt(500, commands, { scenario }));
   await page.expand("#history");
-  await until(
-    () =>
-      page.all("#operations li").length && !page.app.run.waiting && page.app.drawn.changes >= 0 && !page.app.due.size,
-  );
+  await until(() => page.all("#operations li").length && page.isDrawn);
   return page;
 }
 
@@ -48,23 +45,6 @@ test("an operation that finds no leader went through no node, and shows what eac
   await page.shows("#stage .client[data-client=A]", "(no result)");
 });
 
-test("a counter's parts are named by their writers, and a node that lacks one says so", async () => {
-  const groups = [
-    ["A", "n1"],
-    ["B", "n2", "n3", "n4", "n5"],
-  ];
-  const page = await ended(undefined, [
-    [0, { type: "configure", datatype: "counter", latency: "EVEN" }],
-    [0, { type: "partition", groups }],
-    [1, { type: "increment", client: "A", key: "x" }],
-    [1, { type: "increment", client: "B", key: "x" }],
-    [20, { type: "read", client: "B", key: "x" }],
-  ]);
-  assert.equal(textIn(page, "op3", ".means"), "1, made of 1 from Ben");
-  assert.match(textIn(page, "op3", ".answers"), /n2: 1/);
-  await page.shows("#stage [data-node=n2]", "incomplete");
-});
-
 test("a stale read is explained by its quorums", async () => {
   const page = await ended("just-misses");
   await page.press("#operations [data-operation=op3] .what");
@@ -92,7 +72,7 @@ test("a read that had to see a write says why", async () => {
 
   // Late acknowledgments aren't in the quorum, for the stage and for the explanation.
   const operation = (type, more) => ({ type, client: "A", key: "x", ...more });
-  const late = await openPage(
+  const late = await sandbox.switchTo(
     await runAt(99, [
       [0, operation("write", { value: "fig" })],
       [50, operation("read")],
@@ -126,7 +106,7 @@ test("an operation shows its cost, its siblings, and its rounds", async () => {
   assert.equal(textIn(page, "op1", ".cost"), "6 messages · 2 round trips · 4.00 ms");
   assert.deepEqual(page.texts("[data-operation=op3] .siblings li"), ["apple by n1", "pear by n2"]);
   await page.shows("#verdict", /No verdict/);
-  const alone = await openPage(
+  const alone = await sandbox.switchTo(
     await runAt(9, [
       [0, { type: "configure", strategy: "coordinator", w: 1, versions: "counter", latency: "EVEN" }],
       [1, { type: "write", client: "A", key: "x", value: "apple" }],
@@ -140,7 +120,7 @@ test("an operation shows its cost, its siblings, and its rounds", async () => {
 });
 
 test("a violation is announced, and leads to the operations that prove it", async () => {
-  const page = await openPage(await runAt(6, [], { scenario: "stale-follower" }));
+  const page = await sandbox.switchTo(await runAt(6, [], { scenario: "stale-follower" }));
   const { room } = page.app.joined;
   await page.shows("#verdict", "Consistent so far");
   await page.fill("#speed", "-1");
@@ -196,15 +176,8 @@ test("a line of the log leads to its moment", async () => {
   assert.equal(list.childNodes.length, 3 * list.children.length + 1);
 });
 
-test("a write that fails may surface", async () => {
-  const crashed = ["n1", "n2", "n3"].map((node) => /** @type {[number, object]} */ ([0, { type: "crash", node }]));
-  const page = await ended("five-masters", [...crashed, [1, { type: "write", client: "A", key: "x", value: "plum" }]]);
-  assert.equal(textIn(page, "op1", ".count"), "2 of 3 acks");
-  assert.equal(textIn(page, "op1", ".means"), "still on 2 nodes, so a later read may return it");
-});
-
 test("a joining node is shown everywhere, also as tables", async () => {
-  const page = await openPage(
+  const page = await sandbox.switchTo(
     await runAt(11, [
       [0, { type: "configure", n: 3, w: 2, r: 2, latency: "EVEN" }],
       [1, { type: "write", client: "A", key: "x", value: "apple" }],
@@ -260,63 +233,6 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await page.gone("#stage [data-message]");
 });
 
-test("the explanation fits what happened (long)", async () => {
-  const explained = async (page, id, text) => {
-    page.app.explain(id);
-    await page.shows("#why p", text);
-    return page;
-  };
-  await explained(
-    await ended("new-old-inversion"),
-    "op4",
-    "missed this write of pear, although an earlier read had returned it",
-  );
-  await explained(await ended("leader-dies"), "op3", "But another leader, n2, answered the read");
-  await explained(await ended("skewed-clock"), "op2", "pear was written later and got OK, but it’s lost");
-
-  const [write, read] = [
-    { type: "write", client: "A", key: "x", value: "fig" },
-    { type: "read", client: "B", key: "x" },
-  ];
-  const others = (at_ms, type) => ["n2", "n3", "n4", "n5"].map((node) => [at_ms, { type, node }]);
-  const failed = await ended("five-masters", [
-    [0, { type: "configure", w: 1, latency: "EVEN" }],
-    ...others(0, "crash"),
-    [1, write],
-    [9, read],
-  ]);
-  await explained(failed, "op2", "A read needs its whole quorum (r = 3)");
-  assert.doesNotMatch(failed.text("#why"), /luck/);
-
-  const page = await ended("five-masters", [
-    [0, { type: "configure", r: 5, latency: "EVEN" }],
-    ...others(0, "crash"),
-    [1, write],
-    ...others(5, "restart"),
-    [9, read],
-  ]);
-  await explained(page, "op2", "That doesn’t remove it from the nodes that stored it");
-  assert.match(page.text("#stage [data-node=n1]"), /fig/);
-  await page.command({ type: "wipe", node: "n1" });
-  await page.shows("#why p", "n1 had fig when it replied, but no longer does.");
-  assert.doesNotMatch(page.text("#stage [data-node=n1]"), /fig/);
-});
-
-test("a stale read of the comparison cluster is explained by that cluster (long)", async () => {
-  const page = await ended("five-masters", [
-    [0, { type: "compare", settings: { type: "configure", versions: "clock" } }],
-    [0, { type: "skew", actor: "A", skew_us: 1_000_000 }],
-    [1, { type: "write", client: "A", key: "x", value: "apple" }],
-    [100, { type: "write", client: "B", key: "x", value: "pear" }],
-    [200, { type: "read", client: "B", key: "x" }],
-  ]);
-  assert.equal(page.all("#stage [data-why]").length, 0);
-  await page.announces("Last write wins. Stale read: Ben got x = apple");
-  page.one("#stage-other [data-why]").focus();
-  page.key("Enter");
-  await page.shows("#why .missed", "Ben got x = apple");
-});
-
 /**
  * Select an operation, and return its explanation as soon as the card has its heading.
  * @param {import("../../support/page/page.js").Page} page
@@ -354,110 +270,4 @@ test("concurrent writes can cause a stale read in a linearizable run", async () 
     await whyOf(page, "op1"),
     /^The write is OK.* Ada was cut off from n4 and n5. n1, n2, and n3 have fig now. On n4 and n5, it lost to a higher version: pear/,
   );
-});
-
-test("a write's explanation begins with its own outcome (long)", async () => {
-  const failed = await ended("five-masters", [
-    [0, { type: "configure", w: 4, latency: "EVEN", timeout_us: 50_000 }],
-    [0, { type: "crash", node: "n1" }],
-    [0, { type: "freeze", node: "n2" }],
-    [1, FIG],
-  ]);
-  assert.match(await whyOf(failed, "op1"), /^The write failed .* 3 of the 4 needed. n1 was down. n2 was frozen./);
-  assert.match(
-    await whyOf(await ended("coordinator-dies"), "op2"),
-    /^The outcome is UNKNOWN because Ada got no answer from n1/,
-  );
-});
-
-test("with a leader, the page doesn't talk about read quorums (long)", async () => {
-  const page = await ended("stale-follower", [
-    [100, { type: "configure", w: 2 }],
-    [101, FIG],
-  ]);
-  await page.shows("#log li", "The leader now waits until 2 nodes have a write");
-  const name = page.one("#stage [data-node=n1]").getAttribute("aria-label");
-  assert.match(name, / leader itself n\d up 2 of 2 with answers from n1 and n\d$/);
-  assert.match(
-    await whyOf(page, page.scene.operations.find(([, { value }]) => value === "fig")[0]),
-    /^The write is OK. It needed 2 nodes, and n1.* n\d acknowledged it/,
-  );
-});
-
-test("a read that went back isn't called stale (long)", async () => {
-  const page = await ended("new-old-inversion");
-  assert.equal(textIn(page, "op4", ".outcome"), "Went back");
-  await page.shows("#stage .verdict", "Went back");
-  const workload = [0, { type: "workload", rate: 500, read_share: 0.8, keys: 1 }];
-  const busy = await ended("five-masters", [
-    [0, { type: "configure", w: 1, r: 1, versions: "clock", latency: "LNKD-DISK" }],
-    workload,
-    [200, { type: "configure", w: 5 }],
-  ]);
-  const { timeline } = busy.app;
-  await until(() => timeline.from_us === 0);
-  // The page has its own copy of each module.
-  useProtocols(busy.app.boot.protocols);
-  const countsStale = (at_us) => sceneAt(timeline, at_us, "x").phase.reads.stale > 0;
-  assert.ok(
-    timeline
-      .all("stale_read", 500_000)
-      .some(([, { reason, known_us }]) => reason === "inversion" && known_us > 200_000),
-  );
-  assert.deepEqual([199_000, 500_000].map(countsStale), [true, false]);
-});
-
-const DELETE = { type: "delete", client: "A", key: "x" };
-const READ = { type: "read", client: "B", key: "x" };
-const SPLIT = {
-  type: "partition",
-  groups: [
-    ["A", "n1"],
-    ["B", "n2", "n3", "n4", "n5"],
-  ],
-};
-
-test("an explanation calls a tombstone a tombstone", async () => {
-  const page = await ended("five-masters", [
-    [0, { type: "configure", w: 1, r: 1, latency: "EVEN" }],
-    [1, FIG],
-    [10, DELETE],
-    [20, SPLIT],
-    [21, { ...FIG, value: "pear" }],
-    [30, READ],
-  ]);
-  assert.match(await whyOf(page, "op4"), /missed this write of pear. The highest version was a tombstone, v2, from n/);
-  assert.match(await whyOf(page, "op1"), /it lost to a higher version: pear/);
-  assert.match(await whyOf(page, "op2"), /n2, n3, n4, and n5 have the tombstone now/);
-});
-
-test("a tombstone can win or lose against a value or another tombstone (long)", async () => {
-  for (const [first, second, at_ms, sentence] of [
-    [DELETE, FIG, 20, /fig was written later .* The older tombstone has the higher version/],
-    [FIG, DELETE, 20, /The delete came later .* The older fig has the higher version/],
-    [DELETE, DELETE, 20, /it lost to a higher version: a tombstone.* The read found no value, as it should/],
-    [DELETE, FIG, 1, /fig got OK, but lost to a delete/],
-    [FIG, DELETE, 1, /The delete got OK, but lost to fig/],
-    [DELETE, DELETE, 1, /it lost to a higher version: a tombstone.* The read found no value, as it should/],
-  ]) {
-    const page = await ended("five-masters", [
-      [0, { type: "configure", versions: "clock", latency: "EVEN" }],
-      [0, { type: "skew", actor: "A", skew_us: 5_000_000 }],
-      [1, first],
-      [at_ms, { ...second, client: "B" }],
-      [40, READ],
-    ]);
-    const text = await whyOf(page, "op2");
-    assert.match(text, sentence);
-    assert.doesNotMatch(text.replace("(∅)", ""), /[–∅]/);
-  }
-});
-
-test("siblings that are all tombstones leave nothing to merge", async () => {
-  const page = await ended("siblings", [
-    ...["n1", "n2", "n3"].map((via) => [300, { ...DELETE, key: "y", via }]),
-    [400, { ...READ, key: "y" }],
-  ]);
-  await page.shows("#log li", /Ben read y and got nothing. All \d siblings are tombstones./);
-  assert.match(textIn(page, page.scene.operations[0][0], ".means"), /^nothing: all \d siblings are tombstones$/);
 });

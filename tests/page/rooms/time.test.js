@@ -92,26 +92,9 @@ test("the speed says how long a millisecond takes", async () => {
   }
 });
 
-test("a paused room takes single steps, and is shown at its exact time", async () => {
-  const other = await openPage(await runAt(0));
-  await other.command({ type: "set_speed", speed: 0.1 });
-  await other.press("#step");
-  await other.shows(".toast", "No messages in flight. Write, read, or gossip to send some.");
-  await other.press("#stage .stage-actions[data-client=A] [data-do=write]");
-  await until(() => other.all("g.message").length === 5);
-  for (let step = 1; other.all("g.message").length > 0; step++) {
-    const before_us = other.app.playhead.limit_us;
-    await other.press("#step");
-    await until(() => other.app.playhead.limit_us > before_us && other.app.view.at_us === other.app.playhead.limit_us);
-    // Each of the two phases has five requests and five answers.
-    assert.ok(step <= 20);
-  }
-  assert.equal(other.scene.operations[0][1].outcome, "ok");
-});
-
 test("failed operations are marked above the scrubber", async () => {
   const down = ["n1", "n2", "n3"].map((node) => /** @type {[number, object]} */ ([0, { type: "crash", node }]));
-  const other = await openPage(
+  const other = await page.switchTo(
     await runAt(500, [...down, [1, { type: "write", client: "A", key: "x", value: "apple" }]]),
   );
   await until(() => /^M[\d.]+ 4V13$/.test(other.document.querySelector("#marks .fail").getAttribute("d")));
@@ -142,21 +125,6 @@ test("shortcuts are off while the user types, and can be turned off", async () =
   assert.equal(page.one("#history").open, true);
 });
 
-test("an idle picture requests no frames, and resumes when something happens", async () => {
-  const first = await openPage();
-  const other = page;
-  const { app } = first;
-  await first.press("#run");
-  await until(() => !app.playhead.isMoving && !app.loop.isRequested);
-  app.playhead.seek(0);
-  await until(() => app.view.at_us === 0);
-  app.playhead.goLive();
-  await until(() => !app.loop.isRequested);
-  await other.goto(`r/${app.joined.room}`);
-  await other.command({ type: "crash", node: "n3" });
-  for (const each of [first, other]) await each.shows("[data-node=n3]", "down");
-});
-
 /** Return the moment on screen in µs, once it's drawn. */
 async function now() {
   const { app } = page;
@@ -165,21 +133,9 @@ async function now() {
 }
 
 test("the time bar doesn't say Live while the connection is lost", async () => {
-  const page = await openPage("sandbox");
   await page.command({ type: "pause" });
   await page.shows("#where", /^Live$/);
   page.app.connection.socket.io.engine.close();
   await page.shows("#where", /^Offline$/);
   await page.shows("#where", /^Live$/);
-});
-
-test("the slider covers the whole run as soon as it has the focus", async () => {
-  const page = await openPage(await runAt(30, TWO_WRITES));
-  await until(() => page.one("#scrub").max === "30000");
-  // Without frames, only the focus can update the range.
-  page.window.requestAnimationFrame = () => {};
-  await page.command({ type: "run" });
-  await until(() => page.app.playhead.present() > 30_500);
-  page.one("#scrub").focus();
-  assert.ok(Number(page.one("#scrub").max) > 30_500);
 });

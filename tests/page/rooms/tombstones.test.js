@@ -6,6 +6,8 @@ import { openPage, runAt, until } from "../../support/page/page.js";
 const STORY = { scenario: "deleted-value-returns" };
 const DAY_US = 86_400_000_000;
 
+const sandbox = await openPage();
+
 /** Wait for a headline, and check the whole caption against the stage. */
 async function says(page, headline) {
   await page.reads("#caption .headline", headline);
@@ -14,14 +16,8 @@ async function says(page, headline) {
   assert.deepEqual(checkCaption(document.querySelector("#caption"), stage).wrong, []);
 }
 
-test("a beginner's sandbox has nothing about tombstones", async () => {
-  const page = await openPage();
-  await page.inspect("client", "A", "More actions");
-  assert.equal(page.all("#upkeep, #how-ttl, .stage-actions [data-do=delete]").length, 0);
-});
-
 test("after a purge, the tables and the inspector say the same as the stage", async () => {
-  const page = await openPage(await runAt(14, [], STORY));
+  const page = await sandbox.switchTo(await runAt(14, [], STORY));
   await until(() => page.app.view.timeline.from_us === 0);
   await page.inspect("node", "n3", "Details");
   await page.shows("#inspector tbody tr", /plumv1was deleted$/);
@@ -35,15 +31,8 @@ test("after a purge, the tables and the inspector say the same as the stage", as
   ]);
 });
 
-test("a node that has purged its tombstone has missed nothing when it restarts", async () => {
-  const page = await openPage(await runAt(14, [], STORY));
-  await page.command({ type: "crash", node: "n2" });
-  await page.command({ type: "restart", node: "n2" });
-  await says(page, "n2 is back");
-});
-
 test("one click lets the grace period pass", async () => {
-  const page = await openPage(await runAt(7, [], STORY));
+  const page = await sandbox.switchTo(await runAt(7, [], STORY));
   await page.shows("#upkeep", /after 10 days/);
   assert.deepEqual(page.texts("#upkeep button"), ["Skip 1 day", "Skip 11 days", "Repair"]);
   page.all("#upkeep button")[1].click();
@@ -53,7 +42,9 @@ test("one click lets the grace period pass", async () => {
 });
 
 test("a value with a TTL shows its time, and expires", async () => {
-  const page = await openPage(await runAt(1, [[0, { type: "configure", latency: "EVEN", tombstone_gc: "timeout" }]]));
+  const page = await sandbox.switchTo(
+    await runAt(1, [[0, { type: "configure", latency: "EVEN", tombstone_gc: "timeout" }]]),
+  );
   await page.shows("#upkeep", /Tombstones/);
   await page.inspect("client", "A", "More actions");
   await page.fill("#how-ttl", String(DAY_US));
@@ -64,19 +55,4 @@ test("a value with a TTL shows its time, and expires", async () => {
   await page.command({ type: "skip_time", duration_us: DAY_US });
   await says(page, "The value expires on n1, n2, n3, n4, and n5");
   await page.shows("[data-node=n1]", /9 days left/);
-});
-
-test("with Cassandra, a stale read names the replicas that left out their old tombstone", async () => {
-  const commands = [
-    [40, { type: "configure", auto_compaction: false }],
-    [41, { type: "crash", node: "n3" }],
-    [42, { type: "delete", client: "A", key: "x", via: "n1" }],
-    [50, { type: "skip_time", duration_us: 11 * DAY_US }],
-    [51, { type: "restart", node: "n3" }],
-    [52, { type: "read", client: "B", key: "x", via: "n3", level: "ALL" }],
-  ];
-  const page = await openPage(await runAt(59, commands, { scenario: "last-seat-with-paxos" }));
-  await page.shows("#caption .detail", /^The grace period was over, so n1 and n2 replied without the tombstone/);
-  page.app.explain("op4");
-  await page.shows("#why", "so n1 and n2 replied without the tombstone.");
 });

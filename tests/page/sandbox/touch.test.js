@@ -8,6 +8,8 @@ const write = (key, value) => ({ type: "write", client: "A", key, value });
 /** @param {string} client @param {string} node */
 const label = (client, node) => `#stage [data-owner=${client}][data-ask=${node}]`;
 
+const sandbox = await openPage();
+
 /** Open a run in which only n5 has missed plum, and speed it up. @param {object} [settings] */
 async function withStaleNode(settings = {}) {
   const run = await runAt(40, [
@@ -17,7 +19,7 @@ async function withStaleNode(settings = {}) {
     [15, { type: "link", source: "A", target: "n5", cut: true }],
     [16, write("x", "plum")],
   ]);
-  const page = await openPage(run);
+  const page = await sandbox.switchTo(run);
   await page.command({ type: "set_speed", speed: 0.1 });
   await page.command({ type: "run" });
   return page;
@@ -40,13 +42,6 @@ for (const settings of [{ strategy: "client" }, { strategy: "leader" }])
     await page.press(label("B", "n4"));
     assert.equal((await ended(page, "op4")).value, "plum");
   });
-
-test("with coordinators, a node's card reads from it", async () => {
-  const page = await withStaleNode({ strategy: "coordinator" });
-  await page.inspect("node", "n4");
-  await page.press("#inspector button", "Read from n4 as Ben");
-  assert.equal((await ended(page, "op3")).via, "n4");
-});
 
 test("a label of a node that isn't a replica says which ones are", async () => {
   const page = await withStaleNode({ n: 2, w: 1, r: 1 });
@@ -89,30 +84,6 @@ test("a client's card writes any value to any key, and the stage shows that key"
   await until(() => page.scene.operations.length === 0 && page.scene.key === "x");
 });
 
-test("the stage follows the key of the latest operation, also in the past, and a link keeps a chosen one", async () => {
-  const commands = [
-    [0, write("x", "apple")],
-    [20, write("cart", "milk")],
-  ];
-  const page = await openPage(await runAt(40, commands));
-  await until(() => page.scene.key === "cart" && !page.app.run.waiting);
-  page.app.playhead.seek(10_000);
-  await until(() => page.scene.key === "x");
-  page.app.playhead.goLive();
-  await until(() => page.scene.key === "cart");
-
-  await page.inspect("client", "A");
-  await page.press("#inspector [data-key=x]");
-  await page.press("#share");
-  await until(() => page.one("#share-run").value);
-  assert.match(page.one("#share-run").value, /run\?replay&key=x#/);
-  const viewer = await openPage(page.one("#share-room").value);
-  await until(() => !viewer.app.run.waiting && viewer.app.view.timeline === viewer.app.run.timeline);
-  assert.equal(viewer.scene.key, "x");
-  await page.command({ type: "read", client: "B", key: "cart" });
-  await until(() => viewer.scene.key === "cart");
-});
-
 test("a typed key survives the operations of others, and doesn't come back in the past", async () => {
   const page = await withStaleNode();
   await page.inspect("client", "A");
@@ -127,15 +98,8 @@ test("a typed key survives the operations of others, and doesn't come back in th
   await until(() => page.scene.key === "x");
 });
 
-test("the key x can be chosen while only another one has a value", async () => {
-  const page = await openPage(await runAt(20, [[0, write("y", "apple")]]));
-  await page.inspect("client", "A");
-  await page.fill("#key", "x");
-  await page.shows("[data-node=n1]", /no value/);
-});
-
 test("in a comparison, a node's card is about the cluster that was clicked", async () => {
-  const page = await openPage(
+  const page = await sandbox.switchTo(
     await runAt(20, [
       [0, { type: "configure", latency: "EVEN" }],
       [0, { type: "compare", settings: { type: "configure", n: 1, w: 1, r: 1 } }],

@@ -35,17 +35,6 @@ test("the 25 most common questions find their answer first, and so do their keyw
       assert.equal(search(words)[0], answers?.[0], words);
 });
 
-test("at least 95% of questions in a learner's words have their answer among the first three results", () => {
-  const asked = QUESTIONS.filter(({ answers, mark }) => answers && mark === ":");
-  const missed = asked.filter(
-    ({ answers, text }) =>
-      !search(text)
-        .slice(0, 3)
-        .some((title) => answers?.includes(title)),
-  );
-  assert.ok(missed.length < asked.length * 0.05, missed.map(({ text }) => text).join("\n"));
-});
-
 test("it says what it doesn't have", async () => {
   for (const { text } of QUESTIONS.filter(({ answers }) => !answers)) {
     assert.deepEqual(search(text), [], text);

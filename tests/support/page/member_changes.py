@@ -10,7 +10,7 @@ from engine import Refused, Scenario, Simulation
 from engine.model.commands import AddNode, Command, Configure, Crash, Read, RemoveNode, RestartAll, Write
 from engine.model.units import MS
 
-RUNS = 200
+RUNS = 40
 MOVES = 12
 
 

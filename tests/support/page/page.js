@@ -1,13 +1,13 @@
 /**
  * Pages without a browser: the real scripts and the real server, but a DOM without layout (happy-dom). A page opens in
- * half a second.
+ * half a second, so tests share one where they can (see `switchTo`).
  *
  * There are no sizes, colors, or style sheets here, so tests about layout, focus rings, touch, or accessibility need a
  * real browser (tests/browser).
  */
 import assert from "node:assert/strict";
 import { Browser, PropertySymbol, Storage } from "happy-dom";
-import "./svg_style.js";
+import "./dom_patches.js";
 import { closeLater } from "./closing.js";
 import { Elements, hasText, textOf } from "./elements.js";
 import { ask } from "./engine.js";
@@ -21,7 +21,7 @@ export const SERVER = process.env.TEST_SERVER ?? "";
 /** Tests wait for a state, not for a time. This limit only ends tests that hang. */
 const WITHIN_MS = 30_000;
 const LOOK_MS = 30;
-const FRAME_MS = 16;
+const FRAME_MS = 30;
 
 const { responseCache, [PropertySymbol.moduleCache]: moduleCache } = /** @type {any} */ (new Browser().defaultContext);
 const SCRIPTS = { responseCache, [PropertySymbol.moduleCache]: moduleCache };
@@ -135,6 +135,29 @@ export class Page extends Elements {
   async goto(path, isReady = showsRoom) {
     await this.tab.goto(new URL(path, SERVER).href);
     await this.waitFor(isReady);
+  }
+
+  /**
+   * Show a new room in this sandbox, as its list of starting points does. That costs a third of a new page. Expanded
+   * rows and the view stay as they are.
+   * @param {string} [path] `scenario/NAME`, or the result of `runAt`
+   */
+  async switchTo(path = "scenario/five-nodes") {
+    const { app } = this;
+    for (const dialog of this.all("dialog")) dialog.close();
+    for (const toast of this.all(".toast")) toast.remove();
+    this.announced = [];
+    app.leave();
+    const [, scenario, packed] = path.match(/^scenario\/(.+)|^run#(.+)/);
+    const { room } = await app.connection.join(packed ? "unpack" : "open", packed ? { packed } : { scenario });
+    await this.waitFor(() => app.run.room === room && !app.run.waiting && this.isDrawn);
+    return this;
+  }
+
+  /** Whether all parts of the page show the room's current state. */
+  get isDrawn() {
+    const { drawn, due, run } = this.app;
+    return drawn.timeline === run.timeline && drawn.changes >= 0 && due.size === 0;
   }
 
   /** @param {(page: Page) => unknown} isReady */

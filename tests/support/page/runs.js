@@ -2,7 +2,7 @@
 import { registerHooks } from "node:module";
 import { Window } from "happy-dom";
 import "./english.js";
-import "./svg_style.js";
+import "./dom_patches.js";
 import { useProtocols } from "../../../static/js/lib/protocols.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 import { Palette } from "../../../static/js/model/values.js";

@@ -50,7 +50,7 @@ export function wordsOf(timeline) {
     for (const [id, message] of timeline.inFlight(at_us).slice(0, 12))
       if (!isRefusal(message)) say("messages", id, at_us, id, aboutMessage(timeline, id, message, picture));
     for (const entry of view.scene.operations.slice(0, 2))
-      say("operations", entry[0], at_us, aboutOperation(view, ...entry));
+      say("operations", entry[0], at_us, aboutOperation(view, picture, ...entry));
     say("questions", "", at_us, captionText(captionOf(pictureOf({ ...view, hidesThreshold: true, hidesHolds: true }))));
   }
 
@@ -75,7 +75,7 @@ function aboutMessage(timeline, id, message, picture) {
 }
 
 /** Return what an operation's card in the history says. */
-function aboutOperation(view, id, state) {
+function aboutOperation(view, picture, id, state) {
   const { timeline, at_us, scene } = view;
   const { cluster } = scene;
   const request = requestOf(timeline, id, state, at_us);
@@ -83,7 +83,7 @@ function aboutOperation(view, id, state) {
   const messages = messagesOf(timeline, id, state, at_us);
   const trips = roundTrips(timeline, id, state, request, cluster, at_us);
   const answerOf = (node) => request.answers.findLast((answer) => answer.node === node);
-  const { replies } = describeOperation(view, id, state, pictureOf(view).toValue);
+  const { replies } = describeOperation(view, id, state, picture.toValue);
   return [
     descriptions.what(state),
     descriptions.outcomeName(descriptions.outcomeOf(timeline, id, state), state),
