@@ -26,7 +26,7 @@ from tests.support.http_client import Answer, fetch
 from tests.support.lti import Launch, platform, register
 from tests.support.server import Server, until
 from tests.support.services import free_port
-from tests.support.stability import CONNECTED_SITE, CONNECTED_TERM, UPGRADES, upgrade
+from tests.support.stability import CONNECTED_SITE, CONNECTED_TERM, upgrade
 
 __all__ = ["platform"]
 
@@ -37,7 +37,7 @@ COURSE = CONNECTED_SITE["platform"]
 COLORS = {url: color for color, url in CONNECTED_SITE["pictures"].items()}
 
 
-@pytest.fixture(params=UPGRADES)
+@pytest.fixture(params=["database", "backup"])
 def upgraded(request: pytest.FixtureRequest, tmp_path: Path, platform: str) -> Iterator[Server]:
     # The server sends the waiting grade as it starts, so the platform must know its address before that.
     port = free_port()

@@ -33,7 +33,7 @@ from tests.support.moodle.claims import Addresses
 from tests.support.moodle.model import GRADE_SYNC, READ_MEMBERS, Activity, Grade, User
 from tests.support.server import Server, until
 from tests.support.services import free_port
-from tests.support.stability import MOODLE_SITE, MOODLE_TERM, UPGRADES, upgrade
+from tests.support.stability import MOODLE_SITE, MOODLE_TERM, ON_POSTGRESQL, upgrade
 from webapp.cli import main
 from webapp.i18n.catalog import ENGLISH
 from webapp.lessons.outline import OUTLINE
@@ -44,9 +44,11 @@ GROUP = MOODLE_SITE["reading_group"]
 PLATFORM = MOODLE_SITE["platform"]
 
 
-def test_the_results_are_the_same(tmp_path: Path) -> None:
-    with upgrade(MOODLE_TERM, "database", tmp_path) as server:
+@pytest.mark.parametrize("way", ["database", "backup"])
+def test_the_results_and_the_links_are_the_same(tmp_path: Path, way: str) -> None:
+    with upgrade(MOODLE_TERM, way, tmp_path) as server:
         check_results(server)
+        check_access(server)
 
 
 @pytest.mark.slow
@@ -96,7 +98,7 @@ def public_settings(port: int) -> dict[str, str]:
     return recipe_settings({"https://quorum.example.org": f"http://127.0.0.1:{port}", "LOG=json": "LOG=plain"})
 
 
-@pytest.fixture(params=[*UPGRADES, "database with the recipe"])
+@pytest.fixture(params=["database with the recipe", ON_POSTGRESQL])
 def upgraded(request: pytest.FixtureRequest, tmp_path: Path, moodle: Moodle) -> Iterator[Server]:
     # The class has stored Moodle's address. As the proxy, Moodle gets those requests on any port.
     proxy = moodle.url

@@ -45,7 +45,7 @@ def arguments(call: str) -> tuple[list[str], set[str]]:
     return re.findall(pattern, positional), set(re.findall(pattern, named))
 
 
-# What 4.0 has removed (docs/reference/stability.md). Nothing else may be missing.
+# What 4.0 has removed ("Removed features" in docs/reference/stability.md). Nothing else may be missing.
 REMOVED_NAMES = {"Assessment", "assess", "SearchSpace", "Simulation.check"}
 
 # The calls of 2.0 whose arguments have had other names since 3.0. By position, they still work.
@@ -196,15 +196,22 @@ def points_by_item(by_chapter: dict[str, dict[str, Any]]) -> dict[str, int]:
 
 
 @pytest.mark.slow
-@each_sample("exercise.txt")
-def test_an_exercise_file_tells_a_wrong_solution_from_a_right_one(tmp_path: Path, sample: Path) -> None:
+@pytest.mark.parametrize(
+    ("sample", "storage", "word"),
+    [
+        *((sample, "{}", "violated") for sample in samples("exercise.txt")),
+        (VERSION_2 / "exercise.txt", "self.disk", "ok"),
+    ],
+)
+def test_an_exercise_file_tells_a_wrong_solution_from_a_right_one(
+    tmp_path: Path, sample: Path, storage: str, word: str
+) -> None:
     # The sample doesn't end in .py, so that no formatter changes it.
     exercise, mine = tmp_path / "exercise.py", tmp_path / "mine.py"
     exercise.write_bytes(sample.read_bytes())
     start = read_exercise(exercise.read_text(encoding="utf-8")).start
-    for source, word in ((start, "violated"), (start.replace("= {}", "= self.disk"), "ok")):
-        mine.write_bytes(source.encode())
-        assert quorumscope.lab.check(mine, str(exercise)).word == word
+    mine.write_bytes(start.replace("= {}", f"= {storage}").encode())
+    assert quorumscope.lab.check(mine, str(exercise)).word == word
 
 
 @each_sample("*.html")

@@ -19,14 +19,14 @@ import requests
 from tests.support.classroom import Class, Person
 from tests.support.clients import Client
 from tests.support.server import Server
-from tests.support.stability import TERM, TERM_SITE, UPGRADES, upgrade
+from tests.support.stability import ON_POSTGRESQL, TERM, TERM_SITE, upgrade
 
 pytestmark = [pytest.mark.server, pytest.mark.slow]
 
 STUDENTS = TERM_SITE["students"]
 
 
-@pytest.fixture(params=UPGRADES)
+@pytest.fixture(params=["backup", "new engine", ON_POSTGRESQL])
 def upgraded(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Server]:
     with upgrade(TERM, request.param, tmp_path, QUORUMSCOPE_ACCOUNTS="password") as server:
         yield server

@@ -15,6 +15,7 @@ from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle import Moodle
 from tests.support.moodle.claims import LTI
 from tests.support.moodle.model import Json, Tool
+from tests.support.oidc_provider import rsa_key
 from tests.support.school import run_once
 from tests.support.server import UNLIMITED, create_database
 from webapp.app import create_app
@@ -77,6 +78,9 @@ class Campus:
         return tool
 
     def register_by_address(self, client_id: str | None = None) -> Tool:
+        # Making a new key would take longer than most tests.
+        if self.site[PlatformStore].private_key() is None:
+            self.site[PlatformStore].add_private_key(rsa_key("tool").as_pem(private=True))
         invitation = invite(self.site[PlatformStore], self.site.secret("lti"))
         self.ask("GET", self.moodle.registration_url(f"{ADDRESS}/lti/register?invitation={invitation}", client_id))
         return self.moodle.activate()

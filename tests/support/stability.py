@@ -2,17 +2,18 @@
 
 import json
 import sqlite3
-import subprocess
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
 from tests.support import ROOT
 from tests.support.next_version import NextVersion
-from tests.support.server import CONSOLE, UNLIMITED, Server
+from tests.support.server import UNLIMITED, Server
 from tests.support.services import Postgres
+from webapp.cli import main
 
 SAMPLES = ROOT / "tests" / "stability"
 VERSION_2 = SAMPLES / "version_2.0.0"
@@ -35,12 +36,7 @@ MOODLE_SITE = json.loads((MOODLE_TERM / "site.json").read_bytes())
 LEARNERS_TERM = VERSION_4 / "term"
 LEARNERS_SITE = json.loads((LEARNERS_TERM / "site.json").read_bytes())
 
-UPGRADES = [
-    "database",
-    "backup",
-    "new engine",
-    pytest.param("backup on PostgreSQL", marks=pytest.mark.release("postgresql")),
-]
+ON_POSTGRESQL = pytest.param("backup on PostgreSQL", marks=pytest.mark.release("postgresql"))
 
 # Otherwise, a server would delete the samples once they're old enough.
 KEEP_ALL = {"QUORUMSCOPE_KEEP_ROOMS": "0", "QUORUMSCOPE_KEEP_RECORDINGS": "0", "QUORUMSCOPE_KEEP_CLASSES": "0"}
@@ -64,7 +60,10 @@ def create_database(folder: Path, version: Path) -> None:
 
 @contextmanager
 def upgrade(sample: Path, way: str, folder: Path, **settings: str) -> Iterator[Server]:
-    """Serve a sample site after one of the ``UPGRADES``. The server must have nothing to complain about."""
+    """Serve a sample site after an upgrade. The server must have nothing to complain about.
+
+    The ``way`` is "database", "backup", "backup on PostgreSQL", or "new engine", which also keeps the database.
+    """
     settings |= KEEP_ALL | UNLIMITED
     if way == "new engine":
         settings |= NextVersion(folder / "later").with_new_engine().settings
@@ -73,7 +72,8 @@ def upgrade(sample: Path, way: str, folder: Path, **settings: str) -> Iterator[S
             settings["DATABASE_URL"] = running.enter_context(Postgres(folder)).create("term")
         server = Server(folder, **settings)
         if "backup" in way:
-            subprocess.run([CONSOLE, "restore", sample / "backup.jsonl.gz"], env=server.environment, check=True)
+            done = CliRunner().invoke(main, ["restore", str(sample / "backup.jsonl.gz")], env=server.environment)
+            assert done.exit_code == 0, done.output
         else:
             create_database(folder, sample)
         yield running.enter_context(server)

@@ -117,7 +117,7 @@ def test_the_pages_say_whom_to_ask_before_any_form(laptop: Flask, make_site: Mak
         assert CONTACT not in teacher.get(path).text
 
 
-@pytest.fixture(params=["eventlet", "gevent"])
+@pytest.fixture(params=["eventlet", pytest.param("gevent", marks=pytest.mark.release("server"))])
 def server(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Server]:
     with Server(tmp_path, QUORUMSCOPE_ASYNC=request.param) as server:
         yield server

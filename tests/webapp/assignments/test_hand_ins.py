@@ -60,14 +60,7 @@ def choice(text: str) -> dict[str, str]:
     return {"type": "choice", "choice": text}
 
 
-@pytest.mark.parametrize(
-    "slug",
-    [
-        pytest.param(lesson.slug, marks=pytest.mark.release("course") if lesson.place > 22 else ())
-        for lesson in built_in()
-        if lesson.experiment.has_puzzle
-    ],
-)
+@pytest.mark.parametrize("slug", [lesson.slug for lesson in built_in() if lesson.experiment.has_puzzle])
 def test_each_puzzle_is_solved_by_its_solution_but_not_by_waiting_or_watching(slug: str) -> None:
     rules, (start, steps) = puzzle_of(built_in().get(slug)), puzzle(slug)
     proofs = log_proof(start, steps), log_proof(start, []), log_proof(puzzle(slug, show=True)[0], [])
@@ -101,8 +94,10 @@ def test_the_results_have_what_the_students_did(server: Server) -> None:
         ["Cleo", "", "0", "0", "", "", "", ""],
     ]
     with ZipFile(io.BytesIO(known.call("GET", "code.zip").content)) as files:
-        checked = {name: report_on(files.read(name).decode()).word for name in files.namelist()}
-    assert checked == {"hand-ins/c1-one-node/Ada-1-1-m1.py": "ok", "hand-ins/c1-one-node/Ben-m2.py": "cannot_run"}
+        sources = {name: files.read(name).decode() for name in files.namelist()}
+    assert sources.keys() == {"hand-ins/c1-one-node/Ada-1-1-m1.py", "hand-ins/c1-one-node/Ben-m2.py"}
+    assert exercises()["one-node"].solution in sources["hand-ins/c1-one-node/Ada-1-1-m1.py"]
+    assert report_on(sources["hand-ins/c1-one-node/Ben-m2.py"]).word == "cannot_run"
     link = known.ask("GET", "members/m2/results")["token"]
     assert known.ask("GET", "assignments", token=link)["name"] == "Ben"
 

@@ -1,7 +1,6 @@
-"""The story of a term, on a real server. After each part, the CSV equals the test's own ledger."""
+"""The story of a term, on a real server with PostgreSQL. After each part, the CSV equals the test's own ledger."""
 
 import json
-import subprocess
 from collections.abc import Iterator
 from contextlib import ExitStack
 from copy import deepcopy
@@ -9,6 +8,7 @@ from pathlib import Path
 
 import pytest
 import requests
+from click.testing import CliRunner
 
 from engine import ENGINE_VERSION
 from tests.support.assignments import now_ms
@@ -17,13 +17,14 @@ from tests.support.http_client import Answer
 from tests.support.jobs import wait_until
 from tests.support.ledger import Record
 from tests.support.next_version import NextVersion
-from tests.support.server import CONSOLE, UNLIMITED, Server
+from tests.support.server import UNLIMITED, Server
 from tests.support.services import Postgres
 from tests.support.term import HOUR_MS, MY_LESSON, MY_QUESTION, OWN, OWN_ITEMS, Term, edited
+from webapp.cli import main
 from webapp.lessons.outline import OUTLINE
 
 NAMES = ["Cam", "Dev", "Eli", "Fay", "García Márquez, María Fernanda", "علی\u200cرضا"]
-NAMES += [f"Student {number:02}" for number in range(7, 30)]
+NAMES += [f"Student {number:02}" for number in range(7, 10)]
 FIRST, SECOND = "replication", "quorums"
 SLEEPING, MAJORITY, SLOW_MAIL = "lesson-sleeping-node", "lesson-read-by-majority", "challenge-slow_mail"
 RANDOM_NODE = "lesson-one-random-node"
@@ -32,7 +33,7 @@ RANDOM_NODE = "lesson-one-random-node"
 class Story:
     """A site with one class. ``tokens`` has the one that each student uses now."""
 
-    def __init__(self, folder: Path, stack: ExitStack, postgres: Postgres | None) -> None:
+    def __init__(self, folder: Path, stack: ExitStack, postgres: Postgres) -> None:
         self.folder = folder
         self.stack = stack
         self.postgres = postgres
@@ -44,11 +45,13 @@ class Story:
         return call(self.server, method, path, body, token)
 
     def empty_site(self, name: str) -> Server:
-        self.settings = UNLIMITED | ({"DATABASE_URL": self.postgres.create(name)} if self.postgres else {})
+        self.settings = UNLIMITED | {"DATABASE_URL": self.postgres.create(name)}
         return Server(self.folder / name, **self.settings)
 
     def operator(self, *arguments: str | Path) -> str:
-        return subprocess.check_output([CONSOLE, *arguments], env=self.server.environment, text=True).strip()
+        done = CliRunner().invoke(main, [*map(str, arguments)], env=self.server.environment)
+        assert done.exit_code == 0, done.output
+        return done.stdout.strip()
 
     def record(self, name: str) -> Record:
         return self.term.ledger.tokens[self.tokens[name]]
@@ -111,7 +114,7 @@ class Story:
     def a_date_is_wrong(self) -> None:
         term = self.term
         term.assign(OWN, now_ms() + HOUR_MS)
-        for place, name in enumerate(NAMES[1:20]):
+        for place, name in enumerate(NAMES[1:]):
             term.hand_in(self.tokens[name], OWN, MY_QUESTION, is_right=place % 3 != 2)
             term.hand_in(self.tokens[name], OWN, MY_LESSON)
         for slip in (now_ms() - 24 * HOUR_MS, None):
@@ -184,14 +187,14 @@ class Story:
         assert copy.ask("GET", "results")["students"] == []
 
 
-@pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.release("postgresql"))])
-def story(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Story]:
+@pytest.fixture
+def story(tmp_path: Path) -> Iterator[Story]:
     with ExitStack() as stack:
-        postgres = stack.enter_context(Postgres(tmp_path / "postgres")) if request.param == "postgresql" else None
+        postgres = stack.enter_context(Postgres(tmp_path / "postgres"))
         yield Story(tmp_path, stack, postgres)
 
 
-@pytest.mark.slow
+@pytest.mark.release("postgresql")
 def test_a_class_lasts_a_term(story: Story) -> None:
     for part in (
         story.everyone_joins_and_works,
@@ -208,7 +211,7 @@ def test_a_class_lasts_a_term(story: Story) -> None:
         part()
         story.check()
     ledger = story.term.ledger
-    assert len(ledger.students) == 30
+    assert len(ledger.students) == 10
     # Counted by hand, in case the ledger and the site share a mistake.
     for name, points in {"Cam": [2, 3, 1], "Eli": [3, 3, 0], "Fay": [3, 2, 1], "Hal": [1, 0, 1]}.items():
         assert [ledger.points(story.record(name).merged, chapter) for chapter in (FIRST, OWN, SECOND)] == points

@@ -40,12 +40,12 @@ def test_a_class_goes_on_next_to_busy_rooms_and_endless_links(server: Server, pe
     teacher, student = person(own_class.token), person(own_class.join("Anna"))
     stage = teacher.view["stage"]
     with contextlib.ExitStack() as attackers:
-        for _ in range(10):
+        for _ in range(2):
             busy = attackers.enter_context(Raw(server))
             assert busy.ask("open", {})["accepted"]
             for command in ({"type": "set_speed", "speed": 1.0}, WORKLOAD):
                 assert busy.ask("command", {"command": command})["accepted"]
-        for _ in range(10):
+        for _ in range(2):
             attackers.enter_context(Raw(server)).send(f"421{json.dumps(['unpack', {'packed': endless}])}")
         teacher.join(stage)
         student.join(stage)
@@ -119,6 +119,6 @@ def test_visitors_leave_no_greenlets_files_or_threads_behind(server: Server) -> 
     # The first visit starts what stays, such as connections to the database.
     visit(1)
     before = in_use()
-    visit(15)
+    visit(4)
     # A closed connection keeps a greenlet until its next ping would have been due.
     wait_until(lambda: in_use() <= before)

@@ -180,7 +180,6 @@ def test_a_second_try_is_another_question_and_the_right_choice_moves(kind: str) 
     assert len({question.options.index(question.right) for question in questions}) >= 3
 
 
-@pytest.mark.slow
 def test_every_explanation_is_used_and_has_its_claim() -> None:
     answers = [question.answer for kind in DECISIONS for question in decisions(kind, range(VARIANTS))]
     used = {run.why.code for answer in answers for run in (answer, *answer.wrong.values()) if run.why}

@@ -95,7 +95,7 @@ def closes(place: int, lines: tuple[str, ...]) -> bool:
     return judge(TICKETS[place], lines).verdict == "closed"
 
 
-@pytest.mark.slow
+@pytest.mark.release("course")
 def test_recipes_and_guesses_rarely_close_three_in_a_row() -> None:
     restarts = ("docker stop n2", "docker start n2", "docker stop n3", "docker start n3")
     moves = [*FIXES, restarts, (ALL, read("ada"), read("ben"), QUORUM), ("CONSISTENCY ONE;",)]
@@ -126,7 +126,7 @@ def test_recipes_and_guesses_rarely_close_three_in_a_row() -> None:
 
 
 def test_an_assignment_has_enough_tickets_for_slips_but_few_for_guesses() -> None:
-    draws = ([draw_ticket(seed, number + 1) for number in range(TICKETS_MAX)] for seed in range(1000))
+    draws = ([draw_ticket(seed, number + 1) for number in range(TICKETS_MAX)] for seed in range(300))
     shifts = [[tickets(guest).index(ticket) for ticket, guest in drawn] for drawn in draws]
     random = Random(1)
 

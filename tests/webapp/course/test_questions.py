@@ -121,7 +121,7 @@ def as_stated(question: Question, seed: int) -> RoomStart:
     return replace(start, scenario=replace(start.scenario, settings=stated), seed=seed)
 
 
-@with_seeds(4, fuzz=25)
+@with_seeds(2, fuzz=25)
 @each_kind
 def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
     monkeypatch: pytest.MonkeyPatch, kind: str, seeds: range
@@ -147,7 +147,7 @@ def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
                 assert observed(question, replayed(as_stated(question, seed))) == right, seed
 
 
-@pytest.mark.slow
+@pytest.mark.release("course")
 @with_seeds(1, fuzz=1)
 @pytest.mark.parametrize("kind", sorted(PREDICTIONS.keys() - {"gossip_rounds"}))
 def test_no_luck_changes_the_right_choice(kind: str, seeds: range) -> None:
@@ -170,17 +170,16 @@ def sentences_of(sample: Prediction) -> Iterator[Sentence]:
     yield from [sample.summary] if sample.summary else (event.sentence for event in card.then)
 
 
-@pytest.mark.slow
 @each_kind
 def test_there_are_few_choices_and_none_is_nearly_always_right(drawn: list[Prediction]) -> None:
     for sample in drawn:
-        labels = [text_of(label) for _, label in card_of(sample.question).choices]
+        labels = [text_of(label) for _, label in sample.card.choices]
         assert 3 <= len(set(labels)) == len(labels) <= 4
-    assert max(Counter(sample.why.code + right_label(sample.question) for sample in drawn).values()) <= 0.8 * SEEDS
+    rights = Counter(sample.why.code + text_of(dict(sample.card.choices)[sample.question.right]) for sample in drawn)
+    assert max(rights.values()) <= 0.8 * SEEDS
     assert len({msgspec.json.encode(sample.question.run.start.scenario) for sample in drawn}) > SEEDS / 2
 
 
-@pytest.mark.slow
 @each_kind
 def test_the_page_soon_finds_a_question_that_looks_new(drawn: list[Prediction]) -> None:
     cards = [prediction.card for prediction in drawn]

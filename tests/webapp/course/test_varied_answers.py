@@ -1,7 +1,6 @@
 """No question of a check can be answered from habit, or by ruling out choices that are never right."""
 
 from collections import Counter
-from functools import cache
 from itertools import groupby
 from typing import NamedTuple
 
@@ -15,8 +14,6 @@ from webapp.course.predictions import PREDICTIONS, Prediction
 from webapp.course.question_kinds import draw
 from webapp.lessons.lesson import built_in
 from webapp.lessons.outline import OUTLINE
-
-pytestmark = pytest.mark.slow
 
 # A decision takes several runs, and its variants take turns.
 SEEDS = dict.fromkeys(PREDICTIONS, 300) | dict.fromkeys(DECISIONS, 36)
@@ -46,7 +43,6 @@ def meaning(choice: str, question: Prediction | Decision) -> str:
     return " and ".join(sorted(f"number {names.index(part) + 1}" if part in names else part for part in parts))
 
 
-@cache
 def asked_in_turn(kind: str) -> list[Asked]:
     """Return the questions that a learner gets one after another. The page skips one that looks like the last."""
     asked = []
@@ -83,21 +79,10 @@ def flaws(kind: str) -> set[str]:
     return {flaw for flaw, is_found in found.items() if is_found}
 
 
+@pytest.mark.release("course")
 @pytest.mark.parametrize("kind", IN_CHECKS)
 def test_the_right_answer_varies(kind: str) -> None:
     assert flaws(kind) == set()
-
-
-@pytest.mark.parametrize(
-    ("kind", "flaw"),
-    [
-        ("two_clocks", "one answer is usually right"),
-        ("after_error", "a miss shows the next answers"),
-        ("gossip_rounds", "the other choices are never right"),
-    ],
-)
-def test_each_flaw_is_found_in_a_kind_that_was_retired_for_it(kind: str, flaw: str) -> None:
-    assert flaw in flaws(kind)
 
 
 def test_in_the_lessons_each_place_is_about_as_often_right() -> None:

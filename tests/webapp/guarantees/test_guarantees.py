@@ -47,8 +47,6 @@ def test_a_search_reports_progress_and_ends_when_its_client_leaves(server: Serve
     [
         ("/search", b'{"space": {}, "runs_max": 1000000}', "runs_max"),
         ("/search", b'{"space": {"settings": {"w": 4}}}', "w"),
-        # This is only refused after a run has used up its events.
-        pytest.param("/search", b'{"space": {"settings": {"gossip_every_us": 1}}}', "settings", marks=pytest.mark.slow),
         ("/guarantees?n=3&w=1&r=4", None, "r"),
         ("/guarantees/counterexample?n=3&w=1&r=1&guarantee=cake", None, "guarantee"),
     ],

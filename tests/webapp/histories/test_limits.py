@@ -45,15 +45,14 @@ def peak_bytes(act: Callable[[], object]) -> int:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("size", [40_000, pytest.param(1_000_000, marks=pytest.mark.release("server"))])
 @pytest.mark.parametrize("name", READING)
-def test_reading_takes_linear_time(name: str, size: int) -> None:
+def test_reading_takes_linear_time(name: str) -> None:
     def seconds(size: int) -> float:
         lines = READING[name](size).encode().splitlines(keepends=True)
         return processor_s(lambda: list(read_histories(lines, "it")))
 
     # Quadratic time would be 400 times as long. A busy machine gets more tries.
-    assert any(seconds(size) < 80 * seconds(size // 20) + 0.005 for _ in range(3))
+    assert any(seconds(40_000) < 80 * seconds(2_000) + 0.005 for _ in range(3))
 
 
 @pytest.mark.slow
@@ -75,7 +74,7 @@ def test_too_much_memory_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.slow
-@with_seeds(1_500, fuzz=3_000)
+@with_seeds(400, fuzz=3_000)
 def test_random_changes_give_a_verdict_or_a_sentence(seeds: range) -> None:
     rng = random.Random(seeds.stop)
     texts = [text_of(name, lines) for name, lines in histories()]

@@ -30,7 +30,7 @@ def problems(folder: Path, prose: Change = str, experiment: Change = str) -> lis
     (folder / "22-mine.html").write_text(prose(PROSE))
     (folder / "22-mine.yaml").write_text(experiment(EXPERIMENT))
     try:
-        return [str(problem) for problem in check(Lesson(folder / "22-mine.html")).problems]
+        return [str(problem) for problem in check(Lesson(folder / "22-mine.html"), is_quick=True).problems]
     except BrokenLesson as broken:
         return [str(problem) for problem in broken.problems]
 

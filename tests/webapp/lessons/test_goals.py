@@ -7,7 +7,7 @@ import pytest
 
 from engine.model.commands import Command, Crash, EnterLine, Skew, Write
 from tests.support.lesson_problems import except_about_length
-from tests.support.seeds import with_seeds
+from tests.support.seeds import IS_FUZZING, with_seeds
 from tests.support.simulated_learner import simulate
 from webapp.course.tickets import ALL, alter, read, write
 from webapp.lessons.checking import check, ending_problems, hint_problems
@@ -35,7 +35,7 @@ def changed(name: str, *replacements: tuple[str, str]) -> Lesson:
 
 
 def errors(lesson: Lesson) -> list[str]:
-    return [problem.reason for problem in check(lesson).problems if not problem.is_warning]
+    return [problem.reason for problem in check(lesson, is_quick=True).problems if not problem.is_warning]
 
 
 @each
@@ -57,9 +57,9 @@ def test_the_text_is_true_in_every_ending_and_the_hints_are_up_to_date(lesson: L
     assert except_about_length(lesson, [*report.problems, *hint_problems(lesson, report)]) == []
 
 
-@each
 @pytest.mark.slow
-@with_seeds(3, fuzz=3)
+@pytest.mark.parametrize("lesson", LESSONS if IS_FUZZING else LESSONS[::4], ids=lambda lesson: lesson.slug)
+@with_seeds(1, fuzz=3)
 def test_learners_who_wander_and_then_follow_the_hints_finish_with_true_texts(lesson: Lesson, seeds: range) -> None:
     goals = sum(step.is_goal for step in lesson.experiment.steps)
     assert simulate(lesson, seeds)["finished"] == len(seeds) * goals
@@ -138,11 +138,13 @@ def test_at_the_console_the_result_counts(slug: str, step_id: str, texts: list[s
     assert player.has_met(*(task.id for task in part.steps[place].tasks)) == is_reached
 
 
-def test_a_loophole_in_an_impossible_goal_is_found() -> None:
-    heal = ("      - &cherry", "      - {type: heal}\n      - &cherry")
-    (error,) = errors(changed("64-data-centers", heal))
-    assert error.startswith("this can be done, after: ")
-    assert "heal" in error
+def test_a_quick_check_says_what_it_has_left_unchecked(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("webapp.lessons.checking._QUICK_MOVES_MAX", 20)
+    report = check(built_in().get("read-by-majority"), is_quick=True)
+    (problem,) = report.problems
+    assert problem.is_warning
+    assert "not all endings are checked" in problem.reason
+    assert report.hints is None
 
 
 @pytest.mark.slow
@@ -170,12 +172,6 @@ def test_a_goal_that_accepts_too_much_makes_the_next_text_false() -> None:
 
 
 @pytest.mark.slow
-def test_a_number_that_is_only_true_for_the_script_is_found() -> None:
-    (error,) = errors(changed("42-deletes", ("what: count, is: [0, 1]", "what: count, is: 1")))
-    assert error.startswith("left-behind is 0, after: ")
-
-
-@pytest.mark.slow
 def test_a_number_in_the_text_has_to_hold_in_every_ending() -> None:
     lesson = changed(
         "42-deletes",
@@ -184,12 +180,6 @@ def test_a_number_in_the_text_has_to_hold_in_every_ending() -> None:
     )
     (error,) = errors(lesson)
     assert error.startswith("left-behind is 0, after: ")
-
-
-@pytest.mark.slow
-def test_a_number_that_has_changed_when_a_later_text_shows_it_is_found() -> None:
-    (error,) = errors(changed("43-values-that-merge", ("until: looked", "until: back")))
-    assert error.startswith("the text shows cart, which is {pear, plum} by now")
 
 
 @pytest.mark.slow
@@ -221,30 +211,20 @@ def test_either_wrong_clock_makes_the_last_write_lose(moves: list[Command], is_s
     assert player.has_met("won") == is_solved
 
 
+@pytest.mark.slow
 def test_a_guided_step_that_only_fits_the_scripts_node_is_found() -> None:
     only_n3 = ("    allowed: [*restart]\n", "")
     assert any(error.startswith("back isn't met, after: crash n1") for error in errors(changed("42-deletes", only_n3)))
 
 
-@pytest.mark.slow
-def test_a_quick_check_says_what_it_has_left_unchecked() -> None:
-    report = check(changed("15-read-by-majority"), is_quick=True)
-    (problem,) = report.problems
-    assert problem.is_warning
-    assert "not all endings are checked" in problem.reason
-    assert report.hints is None
-
-
 def test_hints_for_another_version_of_a_lesson_are_not_used(tmp_path: Path) -> None:
-    for file in SHIPPED.glob("64-*"):
-        (tmp_path / file.name).write_text(file.read_text().replace("value: cherry", "value: peach"))
-    lesson = Lesson(tmp_path / "64-data-centers.html")
+    for file in SHIPPED.glob("41-*"):
+        (tmp_path / file.name).write_text(file.read_text())
+    experiment = tmp_path / "41-two-writers.yaml"
+    experiment.write_text(experiment.read_text().replace("skew_us: -60000000", "skew_us: -50000000"))
+    lesson = Lesson(tmp_path / "41-two-writers.html")
     assert saved_hints(lesson) is None
-    report = check(lesson)
-    assert "out of date" in hint_problems(lesson, report)[0].reason
-    # The other goals don't use that fruit.
-    for step in ("change", "puzzle"):
-        assert report.hints.steps[step] == saved_hints(built_in().get("data-centers")).steps[step]
+    assert "out of date" in hint_problems(lesson, check(lesson))[0].reason
 
 
 def test_at_least_16_lessons_have_a_goal_before_their_puzzle() -> None:

@@ -170,6 +170,12 @@ def test_custom_entities_are_refused(tmp_path: Path) -> None:
         Library(tmp_path)
 
 
+def test_a_text_without_its_experiment_is_refused(tmp_path: Path) -> None:
+    (tmp_path / "22-half.html").write_text(PROSE)
+    with pytest.raises(BrokenLesson, match=r"22-half\.yaml:1: cannot be read: No such file or directory"):
+        Library(tmp_path)
+
+
 def test_a_long_slug_is_refused(tmp_path: Path) -> None:
     slug = "a" * (SLUG_MAX + 1)
     (tmp_path / f"17-{slug}.html").write_text(PROSE)
@@ -179,27 +185,11 @@ def test_a_long_slug_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("files", "expected"),
-    [
-        ({"22-half.html": PROSE}, "22-half.yaml:1: cannot be read: No such file or directory."),
-        pytest.param(
-            {"17-odd.html": PROSE.replace('id="write"', 'id="wrote"'), "17-odd.yaml": EXPERIMENT},
-            "17-odd.yaml:",
-            marks=pytest.mark.release("course"),
-        ),
-        pytest.param(
-            {"17-odd.html": PROSE, "17-odd.yaml": EXPERIMENT.replace("crash, node: n1", "crash, node: n9")},
-            "17-odd.yaml:",
-            marks=pytest.mark.release("course"),
-        ),
-    ],
-)
-def test_the_server_does_not_start_with_a_broken_lesson(tmp_path: Path, files: dict[str, str], expected: str) -> None:
+def test_the_server_does_not_start_with_a_broken_lesson(tmp_path: Path) -> None:
     folder = tmp_path / "lessons"
     folder.mkdir()
-    for name, text in files.items():
-        (folder / name).write_text(text)
+    (folder / "17-odd.html").write_text(PROSE)
+    (folder / "17-odd.yaml").write_text(EXPERIMENT.replace("crash, node: n1", "crash, node: n9"))
     settings = {"PORT": "0", "QUORUMSCOPE_DATA": str(tmp_path / "data"), "QUORUMSCOPE_LESSONS": str(folder)}
     done = subprocess.run(
         [str(CONSOLE), "serve"], env=os.environ | settings, capture_output=True, text=True, timeout=60, check=False
@@ -207,4 +197,4 @@ def test_the_server_does_not_start_with_a_broken_lesson(tmp_path: Path, files: d
     assert done.returncode == 2
     assert "Traceback" not in done.stderr
     (line,) = [line for line in done.stderr.splitlines() if line.startswith("quorumscope:")]
-    assert line.startswith(f"quorumscope: cannot use the lesson {expected}")
+    assert line.startswith("quorumscope: cannot use the lesson 17-odd.yaml:")

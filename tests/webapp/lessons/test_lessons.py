@@ -22,6 +22,8 @@ from webapp.runs.scenarios import scenario_of, text_of
 RENEW = f"if it is meant, run `{sys.executable} -m tests.webapp.lessons.renew` and read the difference"
 
 LESSONS = list(built_in())
+# Their workloads take as long to check as all other lessons together. CI only compares their transcripts.
+LONG_RUNS = ("tune-w-r-n", "how-stale")
 
 each = pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.slug)
 
@@ -86,7 +88,13 @@ def test_translations_have_the_markup_of_the_english_text(lesson: Lesson, transl
         assert reasons == [], translation.language.name
 
 
-@each
+@pytest.mark.parametrize(
+    "lesson",
+    [
+        pytest.param(lesson, id=lesson.slug, marks=pytest.mark.release("course") if lesson.slug in LONG_RUNS else ())
+        for lesson in LESSONS
+    ],
+)
 def test_lessons_are_complete_and_match_their_runs(lesson: Lesson) -> None:
     assert except_about_length(lesson, script_problems(lesson)) == []
     kinds = [step.kind for step in lesson.experiment.steps]

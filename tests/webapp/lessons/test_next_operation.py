@@ -6,7 +6,7 @@ import pytest
 
 from engine.checks.monitored import MonitoredCluster
 from engine.model.changes import operations_in
-from engine.model.commands import Command, Configure, Crash, Delete, Link, Read, RestartAll, Slow, Write
+from engine.model.commands import AddItem, Command, Configure, Crash, Delete, Link, Read, RestartAll, Slow, Write
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario
 from engine.model.units import SECOND
@@ -147,7 +147,7 @@ SETUPS = {
 }
 
 
-@with_seeds(2, fuzz=8)
+@with_seeds(1, fuzz=8)
 @pytest.mark.parametrize("name", SETUPS)
 def test_no_seed_decides_the_answer(name: str, seeds: range) -> None:
     setup = SETUPS[name]
@@ -189,6 +189,16 @@ def test_a_single_answer_needs_all_runs_within_the_limit(monkeypatch: pytest.Mon
     assert 400 < sum(costs) < 600
     with pytest.raises(Refused, match="no_outcome"):
         ask_next(SETUPS["an OK write"].cluster(1), READ)
+
+
+@pytest.mark.parametrize(
+    ("settings", "write"), [({"versions": "vector"}, Write), ({"datatype": "set"}, AddItem)], ids=["siblings", "set"]
+)
+def test_a_read_offers_what_merging_gives(settings: dict[str, str], write: type[Write | AddItem]) -> None:
+    steps = [write("A", "x", "pear"), write("B", "x", "plum"), SECOND]
+    card, answer = ask_next(Setup(settings, steps, set(), nodes=3).cluster(1), READ)
+    assert answer.right == "{pear, plum}"
+    assert answer.right in dict(card.choices)
 
 
 def test_a_read_of_a_deleted_value_can_find_nothing() -> None:

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.lesson_skeleton import skeleton_with
-from webapp.lessons.checking import check
+from webapp.lessons.checking import check, script_problems
 from webapp.lessons.lesson import Lesson, built_in
 from webapp.lessons.prose import plain
 from webapp.lessons.rendering import render, render_notes
@@ -51,7 +51,7 @@ def test_notes_are_apart_from_the_text_that_is_shown_translated_and_counted() ->
     ],
 )
 def test_a_faulty_note_is_reported(edits: dict[str, str], reason: str) -> None:
-    problems = check(skeleton_with(edits)).problems
+    problems = script_problems(skeleton_with(edits))
     assert any(reason in problem.reason for problem in problems), problems
 
 
@@ -60,4 +60,5 @@ def test_a_number_in_a_note_must_still_be_true_at_its_step() -> None:
         "A second one does not.</p>": 'A second one does not.</p><aside><p><q-number of="acks"/></p></aside>',
         "    kind: do\n": "    kind: do\n    allowed: [{type: crash, node: [n1]}]\n",
     }
-    assert any("the text shows acks, which is" in problem.reason for problem in check(skeleton_with(edits)).problems)
+    problems = check(skeleton_with(edits), is_quick=True).problems
+    assert any("the text shows acks, which is" in problem.reason for problem in problems)

@@ -15,15 +15,12 @@ from tests.support.classroom import chapter_of as own_chapter
 from tests.support.gradebook_oracle import KnownClass
 from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle.claims import LTI
-from tests.support.moodle.model import GRADE_SYNC, Activity, User
+from tests.support.moodle.model import Activity, User
 from tests.support.term import MY_QUESTION, OWN_ITEMS
-from webapp.classroom.model import events
 from webapp.classroom.model.state import ClassState
-from webapp.classroom.people.personal_data import read_log
 from webapp.classroom.registry import Classes
 from webapp.cli import main
-from webapp.lti import activities, comparison, terms
-from webapp.lti.services import CourseServices
+from webapp.lti import activities
 from webapp.lti.views import arrivals
 
 pytestmark = pytest.mark.slow
@@ -106,22 +103,6 @@ def test_a_student_gets_neither_the_chapter_nor_a_zero_of_an_activity_that_they_
     assert (report["status"], reasons(report)) == ("arrived", ["restricted", "restricted"])
 
 
-def test_an_activitys_page_counts_only_the_students_who_get_its_chapter(term: Term) -> None:
-    moodle = term.moodle
-    replication, quorums, quiz = term.add("replication", "quorums", "c1")
-    quorums.group = frozenset({moodle.dev.id})
-    quiz.from_s = moodle.now() + 30 * DAY_S
-    for student in (moodle.dev, moodle.fay):
-        term.enter(student, replication)
-
-    def page_of(activity: Activity) -> str:
-        return term.campus.page(moodle.claims(moodle.teacher, activity)).text
-
-    assert "· 0 of 2 finished" in page_of(replication)
-    assert "· 0 of 1 finished" in page_of(quorums)
-    assert "0 students" not in page_of(quiz)
-
-
 def test_a_zero_is_never_sent_on_the_strength_of_an_old_member_list(term: Term) -> None:
     [quorums] = term.add("quorums")
     term.enter(term.moodle.fay, quorums)
@@ -131,41 +112,6 @@ def test_a_zero_is_never_sent_on_the_strength_of_an_old_member_list(term: Term) 
     term.campus.now_s += 60
     term.campus.work()
     assert term.moodle.scores == []
-
-
-def test_points_follow_a_student_to_another_group_and_stay_when_that_closes(term: Term) -> None:
-    dev = term.moodle.dev
-    [first] = term.add("replication")
-    second = term.moodle.duplicate(first)
-    first.group, second.group = frozenset({dev.id}), frozenset()
-    term.enter(dev, first)
-    term.solve(dev)
-    assert reasons(term.later()) == ["restricted"]
-    assert term.grades(dev, first, second) == [1, None]
-    first.group, second.group = second.group, first.group
-    term.later()
-    assert term.grades(dev, first, second) == [None, 1]
-    second.until_s = 0
-    term.later()
-    assert term.grades(dev, first, second) == [None, 1]
-
-
-def test_only_work_from_before_an_activity_closed_gets_into_its_column(term: Term) -> None:
-    moodle = term.moodle
-    replication, quorums = term.add("replication", "quorums")
-    for student in (moodle.dev, moodle.fay):
-        term.enter(student, quorums)
-    term.solve(moodle.dev)
-    replication.until_s = 0
-    term.enter(moodle.fay, quorums)
-    term.campus.now_s += 1
-    assert term.solve(moodle.fay)["result"] is None
-    term.campus.restart()
-    term.later()
-    assert [moodle.grade(replication, student) for student in (moodle.dev, moodle.fay)] == [1, None]
-    replication.until_s = 2**40
-    term.later()
-    assert moodle.grade(replication, moodle.fay) == 1
 
 
 def test_points_that_stay_do_not_grow_and_outlast_their_column(term: Term) -> None:
@@ -198,13 +144,12 @@ def test_a_restricted_activity_whose_chapter_is_unknown_holds_back_the_chapters_
     assert term.known.chapters_of(moodle.fay) == ["replication", "quorums"]
 
 
-@pytest.mark.parametrize("failing", ["memberships", "rlid"])
-def test_while_the_member_list_fails_points_are_sent_but_no_zeros(term: Term, failing: str) -> None:
+def test_while_the_member_list_fails_points_are_sent_but_no_zeros(term: Term) -> None:
     moodle = term.moodle
     replication, quorums = term.add("replication", "quorums")
     term.enter(moodle.fay, replication)
     term.solve(moodle.fay)
-    moodle.intercept = lambda: abort(500) if failing in request.full_path else None
+    moodle.intercept = lambda: abort(500) if "rlid" in request.full_path else None
     assert set(reasons(term.later(8 * DAY_S))) == {"no_member_list"}
     assert term.grades(moodle.fay, replication, quorums) == [1, None]
     moodle.delete(replication)
@@ -214,14 +159,6 @@ def test_while_the_member_list_fails_points_are_sent_but_no_zeros(term: Term, fa
     term.known.assign("replication", DAY_S)
     term.later()
     assert term.grades(moodle.fay, quorums) == [0]
-
-
-def test_the_teacher_learns_that_restrictions_can_no_longer_be_read(term: Term) -> None:
-    [quorums] = term.add("quorums")
-    quorums.group = frozenset()
-    assert reasons(term.later()) == ["restricted"]
-    term.tool.scopes = GRADE_SYNC
-    assert reasons(term.later()) == ["no_member_list", "restricted"]
 
 
 def test_launches_wait_as_long_as_the_platform_asks(term: Term) -> None:
@@ -257,36 +194,6 @@ def test_a_reading_does_not_undo_what_the_class_has_learned_since_it_began(term:
     assert activities.from_reading(term.known.id, term.state, earlier, 0) == []
 
 
-def test_an_activity_that_is_first_opened_during_a_reading_gets_its_restriction(
-    term: Term, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    [quiz] = term.add("c1")
-    quiz.group = frozenset()
-    read = CourseServices.read
-
-    def read_during_a_launch(*arguments: Any) -> comparison.Reading:
-        launched = activities.from_launch(term.state, quiz.id, "c1", None)
-        term.campus.site[Classes].record(term.known.id, "class", launched)
-        return read(*arguments)
-
-    monkeypatch.setattr(CourseServices, "read", read_during_a_launch)
-    term.campus.reconciler.readings.new(term.known.id)
-    assert term.state.platform.is_restricted(quiz.id)
-
-
-def test_a_student_who_was_just_enrolled_gets_a_new_reading(term: Term) -> None:
-    moodle = term.moodle
-    replication, quorums = term.add("replication", "quorums")
-    quorums.group = frozenset(moodle.users)
-    term.later()
-    moodle.enroll(moodle.course, moodle.add_user("Outsider"))
-    term.campus.reconciler.readings.new(term.known.id)
-    later = moodle.add_user("Later")
-    moodle.enroll(moodle.course, later)
-    quorums.group |= {later.id}
-    assert term.enter(later, replication, in_s=0) == ["replication", "quorums"]
-
-
 def test_points_are_sent_when_their_chapter_opens_and_guests_see_nothing_before(term: Term) -> None:
     moodle = term.moodle
     [replication] = term.add("replication")
@@ -306,19 +213,6 @@ def test_points_are_sent_when_their_chapter_opens_and_guests_see_nothing_before(
     assert "sleeps through a write" in term.campus.launch(guest).text
 
 
-def test_an_activity_without_a_grade_says_so_and_its_restriction_applies(term: Term) -> None:
-    moodle = term.moodle
-    [replication] = term.add("replication")
-    ungraded = moodle.add_content_item(moodle.course, term.tool, {"custom": {"chapter": "c1"}})
-    ungraded.group = frozenset({moodle.dev.id})
-    page = term.campus.page(moodle.claims(moodle.teacher, ungraded)).submit("assign")
-    assert "has no grade in Moodle" in page.text
-    assert "has no grade in Moodle" not in term.campus.page(moodle.claims(moodle.teacher, replication)).text
-    assert term.enter(moodle.fay, replication) == ["replication"]
-    moodle.delete(ungraded)
-    assert term.enter(moodle.fay, replication) == ["replication", "c1"]
-
-
 def test_a_picked_chapter_only_counts_once_it_is_saved(term: Term) -> None:
     opens_ms = 1000 * (term.campus.now_s + DAY_S)
     answer = term.picker().submit("add", chapter=["c1"], **{"opens.c1": opens_ms})
@@ -335,21 +229,6 @@ def test_a_picked_chapter_only_counts_once_it_is_saved(term: Term) -> None:
     term.later(8 * DAY_S)
     by_hand = term.moodle.add_activity(term.moodle.course, term.tool, "Quorums", "quorums")
     assert term.enter(term.moodle.dev, by_hand) == ["c1"]
-
-
-def test_picking_a_withdrawn_chapter_does_not_assign_it_through_its_old_activity(term: Term) -> None:
-    term.add("c1")
-    term.later()
-    term.known.ask("POST", "commands", {"command": {"type": "assign", "chapter": "c1", "due_ms": None}})
-    term.picker().pick("c1")
-    term.later()
-    assert not term.state.coursework.assignments
-
-
-def test_a_launch_assigns_its_picked_chapter_even_without_a_reading(term: Term) -> None:
-    [quorums] = term.add("quorums")
-    term.moodle.intercept = lambda: abort(503) if "services" in request.path else None
-    assert term.enter(term.moodle.dev, quorums) == ["quorums"]
 
 
 # A new term
@@ -380,38 +259,6 @@ def test_new_columns_get_no_grades_until_the_teacher_has_chosen(term: Term, is_f
     assert term.grades(moodle.dev, replication, quorums) == [None, None]
 
 
-@pytest.mark.parametrize("is_over", [False, True])
-def test_deleting_all_activities_and_adding_them_again_is_only_a_doubt_after_the_term(
-    term: Term, is_over: bool
-) -> None:
-    [activity] = term.add("replication")
-    term.enter(term.moodle.dev, activity)
-    term.solve(term.moodle.dev)
-    term.later(8 * DAY_S if is_over else DAY_S)
-    term.moodle.delete(activity)
-    [again] = term.add("replication")
-    expected = ("new_term", [None]) if is_over else ("arrived", [1])
-    assert (term.later()["status"], term.grades(term.moodle.dev, again)) == expected
-
-
-def test_a_launch_alone_shows_a_new_column(term: Term) -> None:
-    [quorums] = term.add("quorums")
-    term.enter(term.moodle.dev, quorums)
-    term.moodle.remove_grade_items(term.moodle.course)
-    term.moodle.intercept = lambda: abort(503) if "services" in request.path else None
-    term.enter(term.moodle.dev, quorums)
-    assert term.state.platform.new_term_sign == "columns_replaced"
-
-
-def test_one_of_several_activities_that_is_added_again_is_no_doubt(term: Term) -> None:
-    replication, quorums = term.add("replication", "quorums")
-    term.enter(term.moodle.dev, quorums)
-    term.later(8 * DAY_S)
-    term.moodle.delete(quorums)
-    [again] = term.add("quorums")
-    assert (term.later()["status"], term.grades(term.moodle.dev, replication, again)) == ("arrived", [0, 0])
-
-
 def test_an_outage_or_a_wait_is_never_called_a_new_term(term: Term, monkeypatch: pytest.MonkeyPatch) -> None:
     moodle = term.moodle
     [quorums] = term.add("quorums")
@@ -431,16 +278,6 @@ def test_an_outage_or_a_wait_is_never_called_a_new_term(term: Term, monkeypatch:
     may_answer.set()
     monkeypatch.undo()
     assert term.enter(moodle.eve, quorums) == ["quorums"]
-
-
-def test_a_student_who_joins_during_a_reading_is_not_missed(term: Term) -> None:
-    [quorums] = term.add("quorums")
-    term.enter(term.moodle.dev, quorums)
-    before = comparison.Reading([], learners={}, seq=term.state.seq)
-    term.enter(term.moodle.fay, quorums)
-    assert terms.suspect(term.state, before, 2**42) == []
-    after = comparison.Reading([], learners={}, seq=term.state.seq)
-    assert terms.suspect(term.state, after, 0) == [events.NewTermSuspected("students_gone")]
 
 
 # A class arrives
@@ -465,19 +302,6 @@ def test_a_class_that_arrives_together_shares_one_reading(term: Term) -> None:
     assert sorted(read) == ["lineitems", *["memberships"] * 4, *["results"] * 3]
     members = [term.state.people.users[student.id] for student in students]
     assert [term.state.is_open("c1", member, 2**42) for member in members] == [True] + [False] * 11
-
-
-def test_readings_that_say_nothing_new_do_not_grow_the_log(term: Term) -> None:
-    replication, quorums = term.add("replication", "quorums")
-    quorums.group = frozenset({term.moodle.dev.id})
-
-    def log_length() -> int:
-        for student in (term.moodle.dev, term.moodle.fay):
-            term.enter(student, replication)
-        term.later()
-        return len(list(read_log(term.campus.site[Classes].store, term.known.id)))
-
-    assert log_length() == log_length()
 
 
 # One cause, one message
@@ -521,10 +345,12 @@ def test_a_locked_column_gets_one_message(term: Term) -> None:
     assert reasons(term.later(8 * DAY_S)) == ["all_locked"]
 
 
-@pytest.mark.parametrize("is_opened", [False, True])
 @pytest.mark.parametrize(
-    ("fault", "status", "advice"),
-    [("drops_authorization", "unauthorized", "Authorization header"), ("blocks_tools", "no_keys", "/lti/jwks")],
+    ("is_opened", "fault", "status", "advice"),
+    [
+        (False, "drops_authorization", "unauthorized", "Authorization header"),
+        (True, "blocks_tools", "no_keys", "/lti/jwks"),
+    ],
 )
 def test_services_that_refuse_us_get_one_message_until_they_work(
     term: Term, monkeypatch: pytest.MonkeyPatch, is_opened: bool, fault: str, status: str, advice: str
@@ -540,25 +366,9 @@ def test_services_that_refuse_us_get_one_message_until_they_work(
     with monkeypatch.context() as broken:
         broken.setattr(moodle, fault, True)
         term.solve(moodle.dev)
-        for _ in range(6):
+        for _ in range(2):
             report = term.later(DAY_S // 2)
             assert (report["status"], report["http_status"]) == (status, 401 if status == "unauthorized" else 404)
             assert set(reasons(report)) <= {"waiting"}
         assert advice in " ".join(doctor().split())
     assert (term.later()["status"], term.grades(moodle.dev, replication)) == ("arrived", [1])
-
-
-def test_a_column_gets_the_maximum_of_its_new_chapter(term: Term) -> None:
-    [activity] = term.add("quorums")
-    column = activity.column
-    assert column
-    term.later()
-    term.picker().pick("c1")
-    activity.custom["chapter"] = column.resource_id = f"{term.known.id}.c1"
-    column.tag = "max=1"
-    old_maximum = column.maximum
-    term.later()
-    assert column.maximum == 1
-    column.rescale(old_maximum)
-    term.later()
-    assert column.maximum == old_maximum

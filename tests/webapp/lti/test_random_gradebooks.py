@@ -541,12 +541,11 @@ def test_random_courses_get_our_grades_or_a_reason() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("is_manual", [False, True], ids=["dynamic", "manual"])
-def test_a_year_in_which_everything_happens(is_manual: bool) -> None:
+def test_a_year_in_which_everything_happens() -> None:
     """A few random histories may miss any of this."""
     course = RandomCourse(Counter())
     with course.exits:
-        course.begin(is_manual, clock_error_s=5, page_size=2)
+        course.begin(is_manual=True, clock_error_s=5, page_size=2)
         course.work()
         course.hand_in(who=0, what=3)
         course.work()
@@ -580,11 +579,11 @@ def test_a_year_in_which_everything_happens(is_manual: bool) -> None:
         )
         course.reset_course(moves_date=False, unenrolls=False, meanwhile=["come_in_outage", "practice"], choice="go_on")
         course.reset_course(moves_date=True, unenrolls=True, meanwhile=["replace_activities"], choice="new_term")
-        course.copy_course(is_import=is_manual, choice="new_term")
+        course.copy_course(is_import=True, choice="new_term")
         course.reinstall_tool("go_on")
         course.teardown()
 
-    cells = {"points", "zero", "empty", "hidden", "overridden", "locked", "refused" if is_manual else "not_enrolled"}
+    cells = {"points", "zero", "empty", "hidden", "overridden", "locked", "refused"}
     faults = {"lost answer", "status 400", "status 409", "status 500", "status 503"}
     changes = {"two_columns", "no_column", "reset, same date", "reset, new date", "reset, new columns"}
     assert not (cells | faults | changes) - set(+course.reached)

@@ -204,7 +204,7 @@ def test_a_site_with_https_fetches_nothing_without_it(tmp_path: Path, odd: OddPl
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("backend", ["eventlet", "gevent"])
+@pytest.mark.parametrize("backend", ["eventlet", pytest.param("gevent", marks=pytest.mark.release("server"))])
 def test_a_real_server_keeps_serving_while_it_waits_over_https(tmp_path: Path, backend: str) -> None:
     """That fails if urllib3 is imported before the backend has patched ssl."""
     certificate = make_ssl_devcert(str(tmp_path / "platform"), host="localhost")

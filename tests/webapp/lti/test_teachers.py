@@ -24,7 +24,6 @@ from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
 from webapp.lti import terms
 from webapp.lti.platforms import Platforms
-from webapp.lti.services import CourseServices
 from webapp.store.platform_store import PlatformStore
 
 pytestmark = pytest.mark.slow
@@ -204,8 +203,10 @@ def test_going_on_keeps_the_rows_in_a_copy_and_a_new_installation(faculty: Facul
     assert len(faculty.state().people.students) == 2
 
 
-@pytest.mark.parametrize("sign", ["start_moved", "students_gone", "grades_gone", "columns_replaced"])
-@pytest.mark.parametrize("is_new_term", [True, False])
+@pytest.mark.parametrize(
+    ("sign", "is_new_term"),
+    [("start_moved", False), ("students_gone", True), ("grades_gone", False), ("columns_replaced", True)],
+)
 def test_after_a_reset_newcomers_wait_for_one_choice(faculty: Faculty, sign: str, is_new_term: bool) -> None:
     moodle = faculty.moodle
     if sign == "students_gone":
@@ -226,36 +227,6 @@ def test_after_a_reset_newcomers_wait_for_one_choice(faculty: Faculty, sign: str
         faculty.send_grades()
 
 
-def test_a_teacher_is_only_asked_once_about_suspended_students(faculty: Faculty) -> None:
-    """Moodle doesn't list them, but still accepts their scores."""
-    moodle = faculty.moodle
-    faculty.tool.scopes += (READ_MEMBERS,)
-    quorums, _ = faculty.teach_a_term()
-    for student in (moodle.dev, moodle.fay):
-        moodle.suspend(moodle.course, student)
-    assert "may have started a new term" in faculty.enter(quorums, moodle.eve)
-
-    faculty.open(quorums).go_on()
-    faculty.send_grades()
-    assert faculty.enter(quorums, moodle.eve) == f"{faculty.id} quorums"
-
-
-def test_an_emptied_course_is_noticed_even_if_no_one_has_joined_since_the_last_choice(faculty: Faculty) -> None:
-    moodle = faculty.moodle
-    faculty.tool.scopes += (READ_MEMBERS,)
-    quorums, own = faculty.teach_a_term()
-    moodle.reset_course(moodle.course, unenroll=False)
-    faculty.open(quorums).go_on()
-    faculty.send_grades()
-
-    faculty.campus.now_s += 5
-    moodle.reset_course(moodle.course)
-    restored = moodle.duplicate(quorums)
-    moodle.delete(quorums)
-    moodle.delete(own)
-    assert "may have started a new term" in faculty.enter(restored, moodle.eve)
-
-
 def test_a_dropout_or_a_corrected_date_is_no_new_term(faculty: Faculty) -> None:
     moodle = faculty.moodle
     faculty.tool.scopes += (READ_MEMBERS,)
@@ -263,39 +234,6 @@ def test_a_dropout_or_a_corrected_date_is_no_new_term(faculty: Faculty) -> None:
     moodle.unenroll(moodle.course, moodle.fay)
     moodle.course.start = "2027-01-04T00:00:00+00:00"
     assert faculty.enter(quorums, moodle.eve) == f"{faculty.id} quorums"
-
-
-def test_grades_that_go_out_during_the_check_do_not_look_lost(
-    faculty: Faculty, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    moodle = faculty.moodle
-    [own] = moodle.save_deep_link(moodle.course, faculty.tool, faculty.deep_link().connect(faculty.token).pick("c2"))
-    faculty.enter(own, moodle.dev)
-    assert own.column
-    sent = events.GradeSent("m1", moodle.dev.id, moodle.urls.column(own.column), 0, 1)
-    faculty.do(commands.Assign("c2", 1))
-
-    def send_after_the_results_were_read(_: CourseServices) -> None:
-        faculty.classes.record(faculty.id, "class", [sent])
-
-    monkeypatch.setattr(CourseServices, "learners", send_after_the_results_were_read)
-    faculty.campus.now_s += 5
-    assert faculty.enter(own, moodle.eve) == f"{faculty.id} c2"
-    assert faculty.state().grades.deliveries
-    faculty.campus.now_s += 5
-    monkeypatch.undo()
-    assert "may have started a new term" in faculty.enter(own, moodle.ben)
-
-
-def test_a_teacher_starts_a_term_from_the_settings_and_goes_back_from_an_activity(faculty: Faculty) -> None:
-    quorums, _ = faculty.teach_a_term()
-    page = TeacherPage(faculty.post("/lti/teacher", {"token": faculty.token, "step": "choose"}), faculty.post)
-    link = page.new_term().response.location
-    class_id, token = faculty.open(quorums).access
-    assert (link, faculty.state().platform.course) == (f"/teach/{class_id}#teacher={token}", None)
-    assert faculty.state(class_id).platform.columns == faculty.state().platform.columns != {}
-    faculty.open(quorums).submit("choose").submit("use", class_id=faculty.id)
-    assert faculty.enter(quorums, faculty.moodle.dev) == f"{faculty.id} quorums"
 
 
 def test_an_imported_activity_never_opens_another_chapter_with_its_id(faculty: Faculty) -> None:

@@ -88,9 +88,8 @@ def test_a_lie_causes_a_stale_read_that_the_algorithm_avoids(hall: Hall) -> None
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(2))
-def test_every_stale_read_names_a_lie_that_was_told(seed: int) -> None:
-    rng, named = random.Random(seed), set[Reply]()
+def test_every_stale_read_names_a_lie_that_was_told() -> None:
+    rng, named = random.Random(0), set[Reply]()
     game = BeTheNode()
     for event in game.due([str(student) for student in range(100)]):
         game.apply(event)

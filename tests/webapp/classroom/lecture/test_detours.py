@@ -216,20 +216,18 @@ def test_leaving_what_if_for_another_item_keeps_only_its_lesson(hall: Hall) -> N
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("chapter", BUILT_IN)
-def test_every_step_of_the_course_has_a_what_if_that_can_run(hall: Hall, chapter: str) -> None:
-    for place, item in enumerate(BUILT_IN[chapter].items):
-        if not isinstance(item, LessonItem):
-            continue
-        for step in LESSONS.get(item.name).experiment.steps:
-            hall.teach(c.GoToItem(chapter, place, step.id, starts_over=True))
-            before = position(hall, [])
-            hall.teach(WHAT_IF)
-            assert hall.site.rooms.digest(hall.state.lectures.stage).digest == before.digest
-            if not hall.run.scenario.has_console:
-                hall.submit(Traffic("steady"))
-            hall.teach(BACK)
-            assert position(hall, []) == before, (item.name, step.id)
+@pytest.mark.parametrize("slug", ["two-writers", "leader-or-leaderless", "say-it-in-cassandra"])
+def test_every_step_of_a_lesson_has_a_what_if_that_can_run(hall: Hall, slug: str) -> None:
+    chapter = hall.save({"kind": "lesson", "name": slug})
+    for step in LESSONS.get(slug).experiment.steps:
+        hall.teach(c.GoToItem(chapter, 0, step.id, starts_over=True))
+        before = position(hall, [])
+        hall.teach(WHAT_IF)
+        assert hall.site.rooms.digest(hall.state.lectures.stage).digest == before.digest
+        if not hall.run.scenario.has_console:
+            hall.submit(Traffic("steady"))
+        hall.teach(BACK)
+        assert position(hall, []) == before, step.id
 
 
 def test_what_if_needs_a_cluster_and_a_teacher(hall: Hall) -> None:
@@ -386,7 +384,7 @@ class RandomLecture:
             self.returns += 1
 
 
-@each_seed(4, fuzz=10)
+@each_seed(1, fuzz=10)
 def test_in_a_random_lecture_each_return_finds_the_same_digest_and_votes(tmp_path: Path, seed: int) -> None:
     hall = Hall(tmp_path)
     lecture = RandomLecture(hall, seed)

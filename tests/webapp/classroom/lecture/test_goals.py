@@ -24,7 +24,7 @@ PEAR = Write("A", "x", "pear")
 WAY = [Crash("n3"), Crash("n1"), PEAR]
 GOALS = [
     pytest.param(lesson, step, id=f"{lesson.slug} {step.id}")
-    for lesson in LESSONS
+    for lesson in map(LESSONS.get, ("version-numbers", "deletes", "data-centers", "down-for-six-hours"))
     for step in lesson.experiment.steps
     if step.kind == "goal"
 ]

@@ -44,8 +44,8 @@ def test_the_class_gets_the_latest_content_while_it_is_live(server: Server) -> N
 
 @pytest.mark.server
 @pytest.mark.slow
-@pytest.mark.parametrize("nodes", [5, 50])
-def test_show_me_arrives_as_the_teachers_page_got_it(server: Server, nodes: int) -> None:
+def test_show_me_arrives_as_the_teachers_page_got_it(server: Server) -> None:
+    nodes = 5
     known = new_class(server)
     known.go_live()
     quorums = {"n": nodes, "w": nodes // 2 + 1, "r": nodes // 2 + 1}

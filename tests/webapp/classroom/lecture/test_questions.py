@@ -80,14 +80,24 @@ def stir(hall: Hall, rng: random.Random) -> list[str]:
     return clients
 
 
+SOME_SCENARIOS = ["five-nodes", "coordinator", "one-leader", "siblings", "cart-siblings", "partition", "just-misses"]
+
+
 @pytest.mark.slow
 @each_seed(1, fuzz=1)
 def test_the_right_answer_is_what_the_class_cluster_does(hall: Hall, seed: int) -> None:
     rng, seen = random.Random(seed), list[str]()
-    for name in SCENARIOS:
+    names = SCENARIOS if IS_FUZZING else SOME_SCENARIOS
+    for name in names:
         hall.teach(c.StartLive(room=hall.site.rooms.open(name, rng.randrange(1000))))
         watch(hall)
         operation = random_operation(rng, rng.choice(stir(hall, rng)))
+        if name == "just-misses":
+            # Random faults rarely make an operation fail for sure.
+            operation = e.Read(operation.client, "x")
+            for node in ("n1", "n2", "n3", "n4", "n5"):
+                with suppress(Refused):
+                    hall.submit(e.Crash(node))
         try:
             hall.teach(c.AskQuestion(operation))
         except Refused:
@@ -119,13 +129,13 @@ def test_the_right_answer_is_what_the_class_cluster_does(hall: Hall, seed: int) 
             assert shown == ("nothing" if done.value in (None, TOMBSTONE) else done.value), name
         seen.append(shown)
         hall.submit(Pause())
-    assert IS_FUZZING or len(seen) > len(SCENARIOS) // 2
+    assert IS_FUZZING or len(seen) > len(names) // 2
     assert {"ok", "fail", "nothing"} < {*seen}
 
 
 @pytest.mark.slow
 @each_seed(1, fuzz=1)
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", KINDS if IS_FUZZING else list(KINDS)[::4])
 def test_the_class_cluster_shows_the_answer_to_a_question_of_the_course(
     hall: Hall, monkeypatch: pytest.MonkeyPatch, kind: str, seed: int
 ) -> None:
@@ -145,7 +155,7 @@ def test_the_class_cluster_shows_the_answer_to_a_question_of_the_course(
     played = FinishedRun.__new__(FinishedRun)
     played.changes = [change for frame in hall.site.frames for change in frame.changes]
     played.operations = list(operations_in(played.changes).values())
-    played.last, played.start = played.operations[-1], hall.run  # type: ignore[assignment]
+    played.last, played.start = played.operations[-1], hall.run
     question = draw(kind, seed)
     if isinstance(question, Decision):
         right = question.right

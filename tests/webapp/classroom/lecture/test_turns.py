@@ -13,7 +13,7 @@ from tests.support.server import Server
 
 pytestmark = [pytest.mark.server, pytest.mark.slow]
 
-STUDENTS = 20
+STUDENTS = 12
 
 # The number of the request that everyone sends.
 READ = 99

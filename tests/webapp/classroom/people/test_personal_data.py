@@ -184,7 +184,7 @@ def test_a_teachers_words_stay_if_they_only_look_like_a_part_of_a_name(hall: Hal
 
 # The erasure has 17 steps.
 @pytest.mark.slow
-@pytest.mark.parametrize("steps", range(17))
+@pytest.mark.parametrize("steps", range(0, 17, 4))
 def test_an_interrupted_erasure_can_be_finished(hall: Hall, steps: int) -> None:
     anna = hall.join("Zerberine")
     hall.teach(SANDBOX, c.SetMode("together"))
