@@ -73,7 +73,7 @@ def _set_up(site: Site) -> None:
     site.retention.rules += retention_rules(settings, site.store, rooms)
     site.boot["speed"] = {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT}
     site.public_pages += ["sandbox", "console"]
-    site.unlinked_pages += ["run", "my-cluster", *(f"scenario/{name}" for name in SCENARIOS)]
+    site.unlinked_pages += ["run", *(f"scenario/{name}" for name in SCENARIOS)]
 
 
 def retention_rules(settings: ServerSettings, logs: SqlLogStore, rooms: Rooms) -> list[RetentionRule]:
@@ -131,12 +131,6 @@ def room(room_id: str) -> str | AnyResponse:
 def scenario(name: str) -> str:
     """Show a new room with this scenario."""
     return _sandbox(scenario=built_in(name).name, seed=arguments(NewRoom).seed)
-
-
-@feature.get("/my-cluster")
-def my_cluster() -> str:
-    """Show Cassandra to someone who has a link from "Check my cluster" of version 3. Its parameters don't count."""
-    return _sandbox(scenario="cassandra")
 
 
 @feature.get("/console")

@@ -5,7 +5,7 @@ import re
 import pytest
 from lxml import html
 
-from tests.support.http_client import boot, fetch
+from tests.support.http_client import fetch
 from tests.support.server import Server
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.course.decisions import DECISIONS
@@ -93,8 +93,3 @@ def test_extras_and_their_lessons_link_to_each_other(server: Server) -> None:
 
 def test_an_unknown_chapter_has_no_pages(server: Server) -> None:
     assert fetch(server, "/course/none").status == fetch(server, "/course/none/questions").status == 404
-
-
-def test_check_my_cluster_leads_to_the_sandbox_with_cassandra(server: Server) -> None:
-    for path in ("/my-cluster", "/my-cluster?preset=riak&seed=none", "/es/my-cluster"):
-        assert boot(fetch(server, path).text)["scenario"] == "cassandra", path

@@ -204,7 +204,7 @@ PUBLIC = routes("GET", """
     /sandbox /scenario/<name> /scenarios/<name>/history /search /sitemap.xml /static/<version>/<path:filename>
     /words/<version>/<language>/<path:script>.<suffix> /lti/jwks /lti/login /account/sign-up /account/new-password
     /account/oidc /account/oidc/callback /network /hints/<slug>.json /course/on-call /console /lti/proof /lti/register
-    /worksheet /my-cluster
+    /worksheet
 """) | routes("POST", """
     /challenges/attack /challenges/design /embed-history /history /linearizability/check /search
     /lti/login /ticket
