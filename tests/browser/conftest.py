@@ -3,6 +3,7 @@
 import os
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -10,7 +11,9 @@ from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from tests.support.browser.pages import (
     DESKTOP,
+    Look,
     Open,
+    laid_out,
     live,
     mistakes,
     visit,
@@ -20,6 +23,8 @@ from tests.support.browser.waiting import poll_without_eval
 from tests.support.browser.webkit import WebKit, start_webkit
 from tests.support.server import UNLIMITED, Server, StartServer
 from tests.support.static_host import StaticHost
+
+Ready = Callable[[Page], object]
 
 # Tests share few cores with other programs. A passing test doesn't wait this long.
 EXPECT_WITHIN_S = 30.0
@@ -85,15 +90,43 @@ def no_mistakes() -> Iterator[None]:
 def open_page(browser: Browser, contexts: list[BrowserContext]) -> Open:
     """Open an address in a new profile and wait until it's ``ready``. An error on the page fails the test."""
 
-    def open_page(
-        address: str, viewport: dict = DESKTOP, scheme: str = "light", ready: Callable[[Page], object] = live
-    ) -> Page:
-        context = browser.new_context(viewport=viewport, color_scheme=scheme)
-        contexts.append(context)
-        page = context.new_page()
-        watch(page)
-        visit(page, address)
-        ready(page)
+    return partial(_open, browser, contexts)
+
+
+@pytest.fixture(scope="module")
+def look_at(browser: Browser, server: Server) -> Iterator[Look]:
+    """Like ``open_page``, for tests that only look: those of a module share one page for each path on the server.
+
+    A test may resize the page or change its media. It must not press anything.
+    """
+    contexts: list[BrowserContext] = []
+    pages: dict[str, Page] = {}
+
+    def look_at(path: str, viewport: dict = DESKTOP, scheme: str = "light", ready: Ready = live) -> Page:
+        if path not in pages:
+            pages[path] = _open(browser, contexts, server.address + path, viewport, scheme, ready)
+        page = pages[path]
+        page.set_viewport_size(viewport)
+        page.emulate_media(media="screen", color_scheme=scheme, forced_colors="none", reduced_motion="no-preference")
+        laid_out(page)
         return page
 
-    return open_page
+    yield look_at
+    for context in contexts:
+        context.close()
+
+
+def _open(
+    browser: Browser,
+    contexts: list[BrowserContext],
+    address: str,
+    viewport: dict = DESKTOP,
+    scheme: str = "light",
+    ready: Ready = live,
+) -> Page:
+    contexts.append(browser.new_context(viewport=viewport, color_scheme=scheme))
+    page = contexts[-1].new_page()
+    watch(page)
+    visit(page, address)
+    ready(page)
+    return page

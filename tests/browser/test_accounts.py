@@ -212,7 +212,7 @@ def test_a_planted_session_does_not_replace_an_account(
         sign_in(page, site, name)
         press(page, "Create class")
         page.wait_for_selector(".class-grid")
-    victim.context.add_cookies(stranger.context.cookies())  # type: ignore[arg-type]
+    victim.context.add_cookies(stranger.context.cookies())
     victim.goto(address_of(stranger))
     expect(victim.locator("#class-problem")).to_contain_text("can’t open")
     sign_in(victim, site, "Mallory")
@@ -227,7 +227,7 @@ def test_a_session_that_came_without_a_form_is_only_used_after_asking(
     name = f"Eve {is_theirs}"
     have_account(site, name)
     sign_in(other, site, name)
-    page.context.add_cookies(other.context.cookies())  # type: ignore[arg-type]
+    page.context.add_cookies(other.context.cookies())
     questions: list[str] = []
 
     def answer(dialog: Dialog) -> None:

@@ -235,7 +235,6 @@ def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: O
     assert {name: set(found) for name, found in week.results().items()} == {"Ada": {ATTACK, QUESTION}, "Ben": set()}
 
 
-@pytest.mark.slow
 def test_on_a_phone_an_assignment_shows_its_title_and_a_toast_leaves_the_way_back_free(
     server: Server, open_page: Open
 ) -> None:

@@ -11,7 +11,7 @@ from tests.support.browser.layout import window
 from tests.support.browser.pages import Open, watch
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 # The cluster's first write plays before any line.
 REPLY_WITHIN_MS = 30_000

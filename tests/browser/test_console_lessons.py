@@ -11,7 +11,7 @@ from tests.support.browser.pages import DESKTOP
 from tests.support.server import Server
 from webapp.lessons.lesson import built_in
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 
 @each_way

@@ -12,7 +12,7 @@ from tests.support.server import Server
 from tests.support.vocabulary import TRANSLATED
 from webapp.i18n.catalog import ENGLISH, Language
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 
 def test_the_search_leads_to_a_live_cluster(server: Server, open_page: Open) -> None:

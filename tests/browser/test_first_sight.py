@@ -7,7 +7,7 @@ from tests.support.browser.layout import WINDOWS, window
 from tests.support.browser.pages import DESKTOP, PHONE, Open, laid_out
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 _OUT_OF_SIGHT = """selectors => selectors.filter((selector) => {
   const { left, top, right, bottom } = document.querySelector(selector).getBoundingClientRect();

@@ -7,7 +7,7 @@ from tests.support.browser.learner import ready
 from tests.support.browser.pages import PHONE, Open
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 
 def outline_of(element: Locator) -> str:

@@ -13,6 +13,7 @@ from tests.support.browser.firefox import firefox
 from tests.support.browser.gestures import Keys
 from tests.support.browser.pages import DESKTOP, IS_QUIET, PHONE, Open
 from tests.support.browser.sandbox import card_of
+from tests.support.browser.virtual_time import UNTIL_QUIET
 from tests.support.jobs import wait_until
 from tests.support.server import Server
 
@@ -45,7 +46,7 @@ class Story:
         self.evaluate = evaluate
         self._press = press
         self.wait("document.querySelector('.stage-actions button:enabled')")
-        evaluate("document.fonts.ready.then(() => quorumscope.connection.command({type: 'set_speed', speed: 0.03}))")
+        evaluate("document.fonts.ready.then(() => true)")
         self.wait(IS_QUIET)
         self.places = evaluate(PLACES)
         assert len(self.places) == 1 + 5 + 5 + 6 + 3
@@ -57,6 +58,7 @@ class Story:
     def press(self, selector: str, result: str) -> None:
         """Press once, wait for the result, and check that nothing has moved or is covered."""
         self._press(selector)
+        self.evaluate(UNTIL_QUIET)
         self.wait(f"({result}) && {IS_QUIET}")
         # Firefox measures a dashed outline a hundredth of a pixel differently.
         assert self.evaluate(PLACES) == [pytest.approx(place, abs=0.1) for place in self.places]
@@ -126,7 +128,6 @@ def test_a_write_fails_with_a_leader_and_is_ok_without(server: Server, open_page
             check_accessible(page)
 
 
-@pytest.mark.slow
 def test_the_offer_to_start_over_works_with_the_keyboard(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}scenario/ring", PHONE)
     page.click("#strategy label:has([value=leader])")

@@ -97,7 +97,6 @@ def follow_hints(learner: Learner) -> None:
     raise AssertionError(f"the hints never reach the goal of {learner.step.id}")
 
 
-@pytest.mark.slow
 def test_a_menu_survives_a_look_at_a_past_that_is_still_loading(learn: Callable[[str], Learner]) -> None:
     learner = learn("how-many-may-fail")
     page = learner.page

@@ -158,7 +158,6 @@ def test_with_reduced_motion_messages_stand_midway(page: Page) -> None:
     assert distances == [0] * 5
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("viewport", "names"), [(DESKTOP, 16), (PHONE, 0)])
 def test_a_rumor_has_a_circle_a_curve_and_a_tree(server: Server, open_page: Open, viewport: dict, names: int) -> None:
     rounds = [(at_ms, Gossip()) for at_ms in range(10, 70, 10)]
@@ -173,7 +172,6 @@ def test_a_rumor_has_a_circle_a_curve_and_a_tree(server: Server, open_page: Open
     expect(page.locator("#stage .node > rect.body")).to_have_count(16)
 
 
-@pytest.mark.slow
 def test_the_curve_agrees_with_the_numbers_that_a_lesson_measures(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lessons/gossip-at-scale", ready=ready)
     assert "count" in lesson_steps(page)

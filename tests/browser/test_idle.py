@@ -6,7 +6,7 @@ from playwright.sync_api import Page, expect
 from tests.support.browser.pages import COUNT_FRAMES, Open
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 # Resolves once a whole second has passed without a frame, a timer, or a CSS animation.
 RESTS = """async () => {

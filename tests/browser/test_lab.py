@@ -317,7 +317,6 @@ import asyncio, secrets, time, uuid, {", ".join(MODULES)}
     expect(page.locator(".chart")).to_contain_text("Ben wakes up")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("width", "height"), [(360, 640), (1366, 650)])
 def test_each_task_is_in_sight_to_its_end(server: Server, open_page: Open, width: int, height: int) -> None:
     page = open_page(f"{server.address}lab", {"width": width, "height": height}, ready=has_editor)
@@ -489,7 +488,6 @@ def test_the_shell_opens_a_failing_run(open_page: Open, tmp_path: Path) -> None:
         page.reload()
 
 
-@pytest.mark.slow
 def test_the_stage_can_be_left_with_messages_in_flight(server: Server, open_page: Open) -> None:
     exercise = exercises()["writing-back"]
     recording = msgspec.to_builtins(report_on(exercise.start, exercise.name).recording)

@@ -184,7 +184,6 @@ def test_a_puzzle_without_its_stage(visitor: Visitor, name: str) -> None:
     visitor.check(has_messages=False)
 
 
-@pytest.mark.slow
 def test_a_lesson_fits_with_a_language_offer_and_in_a_narrow_panel(browser: Browser, server: Server) -> None:
     with browser.new_context(viewport=window("360x640"), locale="zh-CN") as context:
         page = context.new_page()
@@ -197,7 +196,6 @@ def test_a_lesson_fits_with_a_language_offer_and_in_a_narrow_panel(browser: Brow
         expect(page.locator("#lesson-next")).to_be_in_viewport(ratio=1)
 
 
-@pytest.mark.slow
 def test_a_presented_lesson_keeps_its_time_control_below_the_stage(browser: Browser, server: Server) -> None:
     with browser.new_context(viewport=window("1366x650")) as context:
         page = context.new_page()
@@ -408,7 +406,6 @@ def test_a_sandbox_that_runs(visitor: Visitor, name: str) -> None:
     visitor.check(has_messages=False)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("folder", ["", pytest.param("es/", marks=pytest.mark.release("translations"))])
 def test_the_sandbox_works_on_a_small_phone_held_sideways(browser: Browser, server: Server, folder: str) -> None:
     with browser.new_context(viewport=window("640x360"), has_touch=True, reduced_motion="reduce") as context:

@@ -60,7 +60,6 @@ def check_heading_stays_when_crowded(text: Locator) -> None:
     assert text.locator("> h2").bounding_box()["height"] > 10
 
 
-@pytest.mark.slow
 def test_a_crowded_text_keeps_its_takeaway_or_score(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/five-masters#!puzzle", PHONE, "light", ready)
     page.click("#lesson-back")

@@ -14,6 +14,7 @@ from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Keys, Mouse
 from tests.support.browser.learner import Learner
 from tests.support.browser.pages import DESKTOP, PHONE, in_scheme, settled
+from tests.support.browser.virtual_time import pass_time
 from tests.support.server import Server
 from webapp.lessons.lesson import built_in
 
@@ -77,7 +78,7 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
         if step is next(candidate for candidate in learner.steps if candidate.tasks):
             if learner.lesson.experiment.scenario.settings.failover_us:
                 # With heartbeats, the page never stops moving.
-                learner.wait(0)
+                pass_time(learner.page, 0)
             settled(learner.page)
             check_accessible(learner.page)
         for near in step.near:

@@ -15,7 +15,7 @@ from tests.support.vocabulary import TRANSLATED
 from webapp.i18n.catalog import sentence
 from webapp.server.http.static_files import OLDEST_BROWSERS
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 Visit = Callable[..., Page]
 

@@ -12,7 +12,7 @@ from tests.support.classroom import new_class
 from tests.support.server import UNLIMITED, Server
 from webapp.classroom.model.chapters import BUILT_IN
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 SETTINGS = UNLIMITED
 

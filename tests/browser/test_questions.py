@@ -56,7 +56,6 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
     expect(page.locator("#question")).to_be_focused()
 
 
-@pytest.mark.slow
 def test_crowded_events_are_numbered_and_keep_their_own_lines(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}course/conflicts/questions", PHONE, ready=expect_question)
     page.evaluate(HIDDEN_PIXELS, "kind=after_delete&seed=0")

@@ -10,7 +10,7 @@ from tests.support.browser.pages import IS_QUIET, Open, faster, shown_text
 from tests.support.browser.sandbox import run_for, toggle
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 # Nodes are chosen at random.
 TRIES_MAX = 30

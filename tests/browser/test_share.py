@@ -94,7 +94,6 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     expect(page.locator(".offscreen")).to_have_count(0)
 
 
-@pytest.mark.slow
 def test_the_saved_player_opens_with_the_chosen_view_and_saves_images(
     server: Server, open_page: Open, tmp_path: Path
 ) -> None:
@@ -115,7 +114,6 @@ def test_the_saved_player_opens_with_the_chosen_view_and_saves_images(
     assert content(take(page, "[data-export=spacetime-png]")).startswith(b"\x89PNG")
 
 
-@pytest.mark.slow
 def test_the_saved_player_loops_and_it_and_the_images_have_both_clusters(
     server: Server, open_page: Open, tmp_path: Path
 ) -> None:
@@ -137,7 +135,6 @@ def test_the_saved_player_loops_and_it_and_the_images_have_both_clusters(
         page.wait_for_function(f"document.getElementById('embed').quorumscope.view.at_us {moment}")
 
 
-@pytest.mark.slow
 def test_a_teacher_shares_a_lessons_run_and_downloads_its_files(own_server: StartServer, open_page: Open) -> None:
     # This file also runs on the static site, which has no classes.
     server = own_server()

@@ -162,7 +162,7 @@ def test_a_planted_cookie_changes_nothing(server: Server, open_page: Open) -> No
         token = target.join("Dev")
         planted = open_assignments(open_page, target, token).context.storage_state()["cookies"]
         old = {"name": f"quorumscope_class.{target.id}.student", "value": token, "url": server.address}
-        page.context.add_cookies([*planted, old])  # type: ignore[list-item]
+        page.context.add_cookies([*planted, old])
     page.goto(home(other))
     expect(page.locator("#assignments")).to_contain_text("hasn’t joined")
     page.goto(home(known))

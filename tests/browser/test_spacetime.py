@@ -169,7 +169,6 @@ def test_a_phone_shows_both_reads_that_prove_a_violation(server: Server, open_pa
     expect(page.locator("[data-op=op2]")).to_contain_text("resends")
 
 
-@pytest.mark.slow
 def test_no_arrow_runs_through_a_word_that_has_room_elsewhere(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lessons/new-old-inversion", viewport=window("360x640"), ready=ready)
     assert "count" in lesson_steps(page)

@@ -14,7 +14,7 @@ from playwright.sync_api import Browser, Page, StorageState, expect
 from tests.support.browser.pages import agree, watch
 from tests.support.stability import CONNECTED_TERM, MOODLE_TERM, TERM, upgrade
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 TITLE = "Distributed Systems"
 

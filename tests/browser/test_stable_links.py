@@ -48,7 +48,6 @@ def test_a_link_to_check_my_cluster_opens_cassandra(
     assert page.evaluate("quorumscope.joined.scenario") == "cassandra"
 
 
-@pytest.mark.slow
 def test_the_shared_links_of_a_site_open(tmp_path: Path, open_page: Open) -> None:
     paths = ("r/{room}", "r/{branch}", "run/{recording}", "run#{packed}", "embed/{room}", "embed#run={packed}")
     with upgrade(MOODLE_TERM, "database", tmp_path) as server:

@@ -122,14 +122,12 @@ def test_nothing_overlaps_with_coordinators_leaders_paxos_or_sessions(server: Se
     check_geometry(open_page(link(server, until_ms=1)), runs, [SCREENS[0], SCREENS[-1]])
 
 
-@pytest.mark.slow
 def test_a_comparison_that_is_hidden_takes_no_room_from_a_foot(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lessons/who-fans-out", viewport=window("360x640"), ready=ready)
     assert "price" in lesson_steps(page)
     expect(node(page, "n5").locator(".foot [data-slot]")).to_have_count(3)
 
 
-@pytest.mark.slow
 def test_a_label_leaves_a_short_path_in_sight(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lessons/one-leader", viewport=window("360x640"), ready=ready)
     assert "away" in lesson_steps(page)
@@ -145,7 +143,6 @@ def test_a_label_leaves_a_short_path_in_sight(server: Server, open_page: Open) -
     assert label["x"] > arrowhead["x"] + arrowhead["width"]
 
 
-@pytest.mark.slow
 def test_the_caption_of_a_tall_phone_says_why_a_write_failed(server: Server, open_page: Open) -> None:
     crashes = [(0, Crash(name)) for name in ("n1", "n2", "n3")]
     page = open_page(link(server, *crashes, (1, Write("A", "x", "plum")), until_ms=50))

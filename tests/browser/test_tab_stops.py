@@ -80,14 +80,12 @@ def test_a_goal_is_near_its_controls(
             learner.next_step()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("slug", ["slow_mail", "succession"])
 def test_a_challenge_is_near_its_controls(server: Server, open_page: Open, slug: str) -> None:
     page = open_page(f"{server.address}challenges/{slug}", PHONE, ready=lambda page: page.wait_for_selector(".node"))
     check_goal_is_near_its_controls(page)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "selector"),
     [("scenario/five-nodes", "#stages"), ("", "figure .stage")],
@@ -125,7 +123,6 @@ def first_task(server: Server, open_page: Open) -> Page:
     return page
 
 
-@pytest.mark.slow
 def test_closing_the_details_returns_to_their_card(first_task: Page) -> None:
     page = first_task
     card = page.locator("g.client[data-client=B]")
@@ -140,7 +137,6 @@ def test_closing_the_details_returns_to_their_card(first_task: Page) -> None:
         expect(card, f"after {tabs} presses of Tab").to_be_focused()
 
 
-@pytest.mark.slow
 def test_enter_selects_a_card_that_is_still_drawn_as_selected(first_task: Page) -> None:
     card = first_task.locator("g.client[data-client=B]")
     card.press("Enter")
@@ -153,7 +149,6 @@ def test_enter_selects_a_card_that_is_still_drawn_as_selected(first_task: Page) 
     expect(first_task.locator("#inspector-title")).to_be_focused()
 
 
-@pytest.mark.slow
 def test_a_task_says_its_number_and_the_way_to_its_controls_until_the_learner_has_found_it(first_task: Page) -> None:
     page = first_task
     task = page.locator(".task:visible").first

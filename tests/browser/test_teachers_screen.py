@@ -14,7 +14,7 @@ from tests.support.browser.pages import Open, faster, reveal, settled
 from tests.support.classroom import new_class
 from tests.support.server import Server, StartServer
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 LOOK = (ROOT / "tests" / "support" / "browser" / "teachers_screen.js").read_text().rstrip().rstrip(";")
 SHARED = "On the projector"

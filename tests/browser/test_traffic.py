@@ -205,7 +205,6 @@ def test_nothing_moves_on_a_phone(server: Server, open_page: Open) -> None:
     assert page.evaluate(BOXES) == before
 
 
-@pytest.mark.slow
 def test_a_screen_reader_hears_each_situation_once(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox, ready=lambda page: page.wait_for_selector("#let-it-run:enabled"))
     page.evaluate(LISTEN)

@@ -186,16 +186,14 @@ function appOf(root) {
 }
 
 /** Wait until a new size or moment is drawn. That takes a frame to notice, one to draw, and one for what follows. */
-async function drawn(root) {
+async function drawn() {
   await document.fonts.ready;
   for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
-  for (const animation of root.getAnimations({ subtree: true }))
-    if (animation.effect.getComputedTiming().endTime < Infinity) animation.finish();
 }
 
 export async function measure(selector) {
   const root = rootOf(selector);
-  await drawn(root);
+  await drawn();
   if (selector) root.scrollIntoView({ block: "center", behavior: "instant" });
   if (!shownIn(root, MEASURED).length) throw new Error("There's no cluster to measure");
   return faultsIn(root);

@@ -27,6 +27,7 @@ from typing import Any
 
 from playwright.sync_api import CDPSession, Page, ViewportSize, sync_playwright
 
+from tests.support.browser import virtual_time
 from tests.support.browser.waiting import poll_without_eval
 from tests.support.server import UNLIMITED, Server
 from tools import chromium
@@ -37,20 +38,12 @@ SCROLLING_WINDOWS = ("375x553", "683x325")
 
 _SCRIPT = Path(__file__).with_suffix(".js").read_text().replace("export ", "")
 
-# Heartbeats never stop, so this only waits for a while.
-_STEP_AT_REST = """async name => {
-  const step = document.querySelector(`.step[data-step="${name}"]`), start_ms = Date.now();
-  const state = () => [...document.querySelectorAll("svg[data-now-us]")].map(s => s.dataset.nowUs + s.textContent);
-  for (let same = 0, tries = 0, last, hurried; same < 3 && tries < 15; ) {
-    if (Date.now() - start_ms > 90000) throw new Error(`${name} never appeared`);
-    await new Promise(done => setTimeout(() => requestAnimationFrame(done), 100));
-    const { joined, run, connection } = quorumscope, now = String(state());
-    if (!document.querySelector("#lesson-waiting").hidden)
-      hurried ??= connection.command({ type: "set_speed", speed: 0.1 });
-    if (document.querySelector(".worksheet[aria-busy=true]")) continue;
-    if (step.hidden || run.waiting || (joined && run.room !== joined.room)) continue;
-    [same, last, tries] = [now === last ? same + 1 : 0, now, tries + 1];
-  }
+# A step that tells a result only appears once the run has got there.
+_HAS_ARRIVED = """name => {
+  const { joined, run } = quorumscope;
+  const isHidden = document.querySelector(`.step[data-step="${name}"]`).hidden;
+  const isLoading = run.waiting || document.querySelector(".worksheet[aria-busy=true]");
+  return !isHidden && !isLoading && (!joined || run.room === joined.room);
 }"""
 
 _NEXT_STEP = """() => {
@@ -137,7 +130,8 @@ def lesson_steps(page: Page) -> Iterator[str]:
     for place, name in enumerate(page.eval_on_selector_all(".step", "steps => steps.map(step => step.dataset.step)")):
         if place:
             page.evaluate(_NEXT_STEP)
-        page.evaluate(_STEP_AT_REST, name)
+        page.wait_for_function(_HAS_ARRIVED, arg=name, timeout=90_000)
+        virtual_time.run_until_quiet(page)
         yield name
 
 
@@ -178,6 +172,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as data, Server(Path(data), **UNLIMITED) as server, sync_playwright() as driver:
         browser, _ = chromium.launch(driver.chromium)
         page = browser.new_page(viewport=window(survey.sizes[0]), color_scheme="dark" if options.dark else "light")
+        page.add_init_script(virtual_time.INSTALL)
         page.on("pageerror", lambda error: print(error.stack or error))
         try:
             for path in options.paths:

@@ -2,7 +2,6 @@
 
 import json
 import re
-from pathlib import Path
 from typing import Any
 
 from msgspec.structs import replace
@@ -12,6 +11,7 @@ from engine.model.commands import Crash, EnterLine, OperationCommand, Partition,
 from engine.model.operations import OPERATION_TYPES
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, reveal_setting, watch
+from tests.support.browser.virtual_time import pass_time, run_until_quiet
 from tests.support.browser.worksheets import judged, solve
 from tests.support.server import Server
 from webapp.content.worksheets import WORKSHEETS
@@ -19,12 +19,6 @@ from webapp.i18n.catalog import ENGLISH, Language, sentence
 from webapp.lessons.experiment import Cue, LessonStep
 from webapp.lessons.lesson import Lesson, shown
 from webapp.lessons.rendering import sample_text
-
-# Let virtual time pass. In between, the room is paused, so it doesn't matter how long a gesture takes.
-PASS = f"""async (ms) => {{
-  {(Path(__file__).parents[1] / "page" / "virtual_time.js").read_text().replace("export ", "")}
-  await pass(quorumscope, ms);
-}}"""
 
 # The frame has these controls in every step.
 ALWAYS_THERE = ("hash-ring", "spacetime", "time")
@@ -169,8 +163,6 @@ class Learner:
             self._test_reason()
             return
         room = self.room
-        # Time may not have stopped yet.
-        self._set_speed(1 if self.step.stops else 5)
         self.device.press(self.page.locator("#lesson-impossible") if self.step.impossible else self.next)
         self.place += 1
         if self.step.kind == "puzzle":
@@ -189,6 +181,7 @@ class Learner:
         coach = "quorumscope.lessonClock.coach"
         while self.page.evaluate(f"{coach}.advice.type") != "closest":
             self.page.evaluate(f"{coach}.followAdvice()")
+            self.finish_move()
             self.page.wait_for_function(f"() => {coach}.advice.type !== 'wait'")
         expect(self.next).to_be_visible()
         self.device.press(self.next)
@@ -258,20 +251,16 @@ class Learner:
 
     # Experiment
 
-    def wait(self, ms: float) -> None:
-        """Let virtual time pass, and pause the room."""
-        self.page.evaluate(PASS, ms)
-
-    def _set_speed(self, times: float) -> None:
-        speed = min((self.step.speed or self.lesson.experiment.speed) * times, 0.1)
-        self.page.evaluate("speed => quorumscope.connection.command({ type: 'set_speed', speed })", speed)
+    def finish_move(self) -> None:
+        """Skip to the end of the last move. But if the lesson stops time midway, only its own clock finds that moment."""
+        if not self.step.stops:
+            run_until_quiet(self.page)
 
     def _run(self) -> None:
-        """Let time run. If it has to stop at the right moment, that's at the lesson's own speed."""
-        self._set_speed(1 if self.step.stops else 5)
         self.page.evaluate(
             "quorumscope.connection.call('command', { command: { type: 'run' } }, new Set(['already_running']))"
         )
+        self.finish_move()
 
     def do(self) -> None:
         """Use each task's highlighted control, which must be in sight with the task. Or solve the step."""
@@ -280,7 +269,6 @@ class Learner:
         elif self.step.is_goal:
             self.perform(self.step.script)
         else:
-            self._set_speed(1 if self.step.stops else 5)
             for cue in self.step.script:
                 painted(self.page)
                 self.page.wait_for_function(OFFER)
@@ -291,6 +279,7 @@ class Learner:
                 expect(self.page.locator(".world")).to_be_in_viewport(ratio=0.95)
                 expect(self.section.locator(".near:visible")).to_have_count(0)
                 self._use(control, cue)
+                self.finish_move()
         self.check_done()
 
     def _use(self, control: str, cue: Cue) -> None:
@@ -308,9 +297,8 @@ class Learner:
     def perform(self, script: tuple[Cue, ...]) -> None:
         """Give commands with the picture and the usual controls, or the goal's. Then let time run."""
         now_ms = 0.0
-        self._set_speed(0.5)
         for cue in script:
-            self.wait(cue.at_ms - now_ms)
+            pass_time(self.page, cue.at_ms - now_ms)
             now_ms = cue.at_ms
             painted(self.page)
             if self.step.is_goal:
@@ -368,7 +356,7 @@ class Learner:
             self.check_done()
             return
         self._begin("#lesson-show")
-        self._set_speed(1 if self.step.stops else 5)
+        self.finish_move()
         self.check_done()
 
     def _begin(self, button: str) -> None:

@@ -9,6 +9,7 @@ from tests.support.browser.axe import check_accessible
 from tests.support.browser.layout import faults_of
 from tests.support.browser.learner import painted, undo
 from tests.support.browser.pages import DESKTOP, PHONE, Open, in_scheme, watch
+from tests.support.browser.virtual_time import play_until, run_until_quiet
 from tests.support.classroom import Class, Person
 
 LAPTOP = {"width": 1366, "height": 650}
@@ -73,11 +74,13 @@ def solve_the_puzzle(page: Page) -> None:
     undo(page)
     page.click("[data-switch=n2]")
     press(page, "Write pear")
+    run_until_quiet(page)
 
 
 def solve_slow_mail(page: Page | FrameLocator) -> None:
     page.get_by_role("group", name="Delay a message").get_by_role("button", name="n2").press("Space")
     press(page, "Run to the end")
+    play_until(page.locator("body"), ".challenge-result[data-won]")
     expect(page.locator(".challenge-result")).to_have_attribute("data-won", "true")
 
 

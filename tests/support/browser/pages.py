@@ -3,9 +3,9 @@
 import re
 from collections.abc import Callable
 
-from playwright.sync_api import ConsoleMessage, FrameLocator, Locator, Page, expect
+from playwright.sync_api import ConsoleMessage, FrameLocator, Locator, Page
 
-from tests.support import ROOT
+from tests.support.browser import virtual_time
 from tests.support.browser.strain import strain
 
 # What's left of common screens below a browser's toolbars.
@@ -14,16 +14,11 @@ TABLET = {"width": 820, "height": 1100}
 PHONE = {"width": 390, "height": 664}
 
 Open = Callable[..., Page]
+Look = Callable[..., Page]
 
 # Errors on this test's pages.
 mistakes: list[str] = []
 
-# Draw at most 15 frames a second. Without a graphics card, drawing takes most of the browser's time.
-_DRAW_LESS_OFTEN = (ROOT / "tests" / "support" / "page" / "frames.js").read_text().replace("export ", "")
-# The theme of the docs also cancels frames, so it gets the browser's own function.
-_FEWER_FRAMES = f"""if (!window.drawsLessOften && !location.pathname.includes("/docs/"))
-  ({_DRAW_LESS_OFTEN})(window, 50, requestAnimationFrame.bind(window));
-window.drawsLessOften = true;"""
 
 # Whether everything is drawn, no message is in flight, and no operation is pending.
 IS_QUIET = """(({ view, due, timeline }) => !due.size && !timeline.inFlight(view.at_us).length
@@ -36,14 +31,14 @@ window.requestAnimationFrame = (draw) => (frameCount++, requestFrame(draw));"""
 
 
 def watch(page: Page) -> None:
-    """Fail the test if the page has an error, lacks a text, or violates its security policy.
+    """Prepare a page for virtual time. Fail the test if it has an error, lacks a text, or violates its security policy.
 
     The test fails only at its end. Otherwise Playwright would lose its browser.
     """
     page.on("pageerror", lambda error: mistakes.append(f"{page.url}: {error.stack or error}"))
     page.on("console", lambda message: mistakes.append(f"{page.url}: {message.text}") if _is_mistake(message) else None)
     # This includes the windows that the page opens.
-    page.context.add_init_script(_FEWER_FRAMES)
+    page.context.add_init_script(virtual_time.INSTALL)
     strain(page)
 
 
@@ -162,9 +157,3 @@ def reveal_setting(page: Page, name: str, press: Callable[[Locator], None] = _cl
     group = page.evaluate("name => quorumscope.boot.settings.find((setting) => setting.name === name).group", name)
     reveal(page, f"#fields-{group}", press)
     return page.locator(f"#setting-{name}")
-
-
-def faster(page: Page, log10: float = -2) -> None:
-    """Set the speed slider, and leave the layout as it is: -2 is 1 ms in a tenth of a second."""
-    expect(page.locator("#speed")).to_be_enabled()
-    page.locator("#speed").fill(str(log10), force=True)

@@ -4,7 +4,8 @@ import re
 
 from playwright.sync_api import Download, Locator, Page, expect
 
-from tests.support.browser.pages import address_of, arrived, faster, gone_from, settled
+from tests.support.browser.pages import address_of, arrived, gone_from, settled
+from tests.support.browser.virtual_time import pass_time, run_until_quiet
 
 
 def button(page: Page, client: str, what: str) -> Locator:
@@ -43,23 +44,11 @@ def toggle(page: Page, *nodes: str) -> None:
 
 
 def run_for(page: Page, *, beats: float) -> None:
-    """Let the traffic run for at least this long, in a hurry, and pause."""
-    page.wait_for_function("quorumscope.run.timeline.at('traffic', 'traffic', Infinity)")
-    page.evaluate(
-        """async (beats) => {
-          const { connection, playhead, run } = quorumscope;
-          const { beat_us, shared_beat_us } = run.timeline.at("traffic", "traffic", Infinity);
-          const until_us = run.now_us + beats * (shared_beat_us ?? beat_us);
-          await connection.command({ type: "set_speed", speed: (8 * beat_us) / 1e6 });
-          if (!playhead.pace.running) await connection.command({ type: "run" });
-          while (run.now_us < until_us) await new Promise((done) => setTimeout(done, 10));
-          await connection.command({ type: "pause" });
-        }""",
-        beats,
-    )
-    page.wait_for_function("!quorumscope.playhead.pace.running")
-    arrived(page)
-    settled(page)
+    """Let the traffic run for this long, and pause."""
+    traffic = "quorumscope.run.timeline.at('traffic', 'traffic', Infinity)"
+    page.wait_for_function(traffic)
+    beat_us = page.evaluate(f"{traffic}.shared_beat_us ?? {traffic}.beat_us")
+    pass_time(page, beats * beat_us / 1000)
 
 
 def card(page: Page, operation: str):
@@ -119,8 +108,8 @@ def resize(page: Page, width: int, height: int) -> None:
 
 
 def written(page: Page) -> None:
-    faster(page)
     act(page, "A", "write", "apple")
+    run_until_quiet(page)
     until_versions(page, 1, 1, 1, 1, 1)
     stand(page)
 
