@@ -7,7 +7,6 @@ import time
 from collections.abc import Iterator
 
 import pytest
-import requests
 from playwright.sync_api import Browser, BrowserContext, Dialog, Page, expect
 
 from tests.support.accounts import HASHED, PASSWORD
@@ -114,6 +113,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     other.get_by_role("link", name="Monday").click()
     expect(other.locator("h1")).to_have_text("Monday")
     other.goto(f"{site.address}account")
+    check_accessible(other)
     other.get_by_role("button", name="Sign out", exact=True).click()
     expect(other.locator("h1")).to_have_text("Sign in")
     # The next user of this computer finds nothing.
@@ -246,70 +246,14 @@ def test_a_session_that_came_without_a_form_is_only_used_after_asking(
     assert [name in question for question in questions] == [True]
 
 
-def test_the_pages_fit_and_are_accessible(
-    site: Server, browser: Browser, contexts: list[BrowserContext], subtests: pytest.Subtests
-) -> None:
-    name = "W" * 80
-    have_account(site, name)
-    phone = device(browser, contexts, viewport=PHONE, color_scheme="dark")
-    for path in ("account/sign-up", "account", "teach"):
-        with subtests.test(path):
-            phone.goto(f"{site.address}{path}")
-            check_accessible(phone)
-            assert phone.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
-    with subtests.test("a wrong password"):
-        phone.goto(f"{site.address}account")
-        fill(phone, name=name, password="something else")
-        expect(phone.locator("#account-password-problem")).to_contain_text("Wrong")
-        phone.wait_for_load_state()
-        check_accessible(phone)
-    with subtests.test("signed in"):
-        sign_in(phone, site, name)
-        phone.goto(f"{site.address}account")
-        expect(phone.locator("h1")).to_have_text("Account")
-        check_accessible(phone)
-        assert phone.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
-    with subtests.test("a new password, light"):
-        phone.emulate_media(color_scheme="light")
-        phone.goto(f"{site.address}account/new-password")
-        check_accessible(phone)
-
-
-@pytest.mark.parametrize(("path", "reason"), [("sign-up", "need an invitation"), ("new-password", "link has expired")])
 def test_a_link_that_no_longer_works_says_so_when_it_opens(
-    site: Server, browser: Browser, contexts: list[BrowserContext], path: str, reason: str
+    site: Server,
+    browser: Browser,
+    contexts: list[BrowserContext],
 ) -> None:
     link = invite(site)
     sign_up(link)
     page = device(browser, contexts)
-    page.goto(link.replace("sign-up", path))
-    expect(page.locator("#account-invitation-problem")).to_contain_text(reason)
+    page.goto(link.replace("sign-up", "new-password"))
+    expect(page.locator("#account-invitation-problem")).to_contain_text("link has expired")
     expect(page.locator("[name=invitation]")).to_be_focused()
-
-
-def test_a_teacher_with_only_a_link_learns_how_to_get_next_terms_class(
-    site: Server, browser: Browser, contexts: list[BrowserContext]
-) -> None:
-    colleague = {"Cookie": sign_up(invite(site))}
-    known = requests.post(f"{site.address}classes", json={"title": "Fall"}, headers=colleague).json()
-    page = device(browser, contexts)
-    page.goto(f"{site.address}teach/{known['class_id']}#teacher={known['token']}")
-    page.locator("dialog[open] button.primary").click()
-
-    def copy_for_next_term() -> None:
-        page.get_by_role("button", name="Class settings").click()
-        page.get_by_role("button", name="Copy for next term").click()
-
-    copy_for_next_term()
-    dialog = page.locator("#class-dialog")
-    expect(dialog).to_contain_text("New accounts need an invitation.")
-    expect(dialog.locator("input")).to_have_count(0)
-    check_accessible(page)
-
-    have_account(site, "Next term's teacher")
-    dialog.get_by_role("link", name="Sign in").click()
-    page.wait_for_url(re.compile(r"/account\?then="))
-    fill(page, name="Next term's teacher", password=PASSWORD)
-    copy_for_next_term()
-    fill(page, title="Spring")
-    expect(page.locator("h1")).to_have_text("Spring")

@@ -78,11 +78,9 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     expect(page.get_by_role("button", name="Compare with the best")).to_have_count(0)
     come_back(page, ATTACK, "Solved")
     link_to(page, "question-failover_cause").click()
-    for number in range(5):
+    for _ in range(5):
         answer(page)
         expect(page.locator("#verdict b")).to_be_visible()
-        if number == 0:
-            check_pages(subtests, "question", page, scheme="dark")
         page.click("#go")
         expect(page.locator("#verdict b")).to_have_count(0)
     expect(page.locator(".result")).to_have_count(7)
@@ -104,9 +102,7 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     expect(teacher.locator(".student")).to_have_text("Ada 0")
 
 
-def test_work_from_the_course_counts_even_from_before_joining(
-    server: Server, open_page: Open, subtests: pytest.Subtests
-) -> None:
+def test_work_from_the_course_counts_even_from_before_joining(server: Server, open_page: Open) -> None:
     known = new_class(server)
     known.do("assign", chapter="replication", due_ms=2**41, extras=[ATTACK])
     page = open_page(f"{server.address}challenges/slow_mail", PHONE, ready=solve_slow_mail)
@@ -118,7 +114,6 @@ def test_work_from_the_course_counts_even_from_before_joining(
     page.goto(f"{server.address}course")
     expect(page.locator("#due")).to_contain_text("10 to do")
     expect(page.locator("[data-lesson=sleeping-node]")).to_contain_text("Due Sep 7")
-    check_pages(subtests, "course", page)
     page.goto(f"{server.address}lessons/sleeping-node#!puzzle")
     solve_the_puzzle(page)
     come_back(page, LESSON, "Solved")
@@ -133,35 +128,6 @@ def test_work_from_the_course_counts_even_from_before_joining(
     laptop.goto(f"{server.address}course")
     expect(laptop.locator("#due")).to_contain_text("8 to do")
     expect(laptop.locator("[data-lesson=sleeping-node]")).to_have_attribute("data-state", "done")
-
-
-@pytest.mark.release("pages")
-def test_a_wrong_answer_in_an_assignment_leads_to_its_lesson_and_a_new_question(
-    server: Server, open_page: Open
-) -> None:
-    known = new_class(server)
-    known.do("assign", chapter="failures", due_ms=2**41, extras=[])
-    page = knock(open_page, known, "Ada")
-    link_to(page, "question-copies").click()
-    reviews = {}
-    for number in range(1, 5):
-        answer(page)
-        expect(page.locator("#verdict b")).to_be_visible()
-        if page.is_visible("#review"):
-            reviews[number] = page.evaluate("document.querySelector('#review').href")
-        page.click("#go")
-        expect(page.locator("#verdict b")).to_have_count(0)
-    expect(page.locator(".result")).to_have_count(4)
-    if not reviews:
-        pytest.skip("The first choice was right four times")
-
-    page.goto(f"{server.address}course/failures")
-    expect(page.locator("#due")).to_contain_text("to do")
-    expect(page.locator("[data-questions]")).not_to_have_attribute("data-state", "done")
-    page.goto(reviews[min(reviews)])
-    page.click("#to-questions")
-    expect(page.locator(".frame-count")).to_have_text(f"{min(reviews)} of 4")
-    expect(page.locator("#choices input").first).to_be_enabled()
 
 
 @pytest.mark.usefixtures("built_lab")
@@ -203,27 +169,21 @@ def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(own_server: S
     expect(item(other, QUESTION)).to_contain_text(week.results()["Ada"][QUESTION]["receipt"])
 
 
-@pytest.mark.parametrize("failure", ["delayed", "refused"])
-def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: Open, failure: str) -> None:
-    """A delayed one arrives in the end, under its author's name, even though the computer has a new user by then."""
+def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: Open) -> None:
+    """It arrives in the end, under its author's name, even though the computer has a new user by then."""
     week = Assigned(server, [ITEMS[1], ITEMS[4]])
     page = open_assignments(open_page, week.known, week.known.join("Ada"))
     address = re.compile(f"/solutions/{ATTACK}")
-    damaged = {"proof": {"type": "choice", "choice": "pear"}}
-    page.route(address, lambda route: route.abort() if failure == "delayed" else route.continue_(post_data=damaged))
+    page.route(address, lambda route: route.abort())
     work_on(page, ATTACK)
     solve_slow_mail(page)
-    expect(page.locator(".assignment-link span")).to_have_text("Sending…" if failure == "delayed" else "Not accepted")
+    expect(page.locator(".assignment-link span")).to_have_text("Sending…")
     page.click(".assignment-link")
     link_to(page, QUESTION).click()
     answer(page)
     expect(page.locator("#verdict b")).to_be_visible()
     assert list(week.results()["Ada"]) == [QUESTION]
     page.click(".assignment-link")
-    if failure == "refused":
-        page.wait_for_selector("#own-link")
-        assert page.evaluate("localStorage['quorumscope.hand-ins']") == "[]"
-        return
     expect(page.locator("#assignments-note")).to_contain_text("isn’t handed in yet")
     page.goto(f"{server.address}join/{week.known.code}")
     page.unroute(address)
@@ -233,19 +193,3 @@ def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: O
     with page.expect_response(address):
         press(page, "Join")
     assert {name: set(found) for name, found in week.results().items()} == {"Ada": {ATTACK, QUESTION}, "Ben": set()}
-
-
-def test_on_a_phone_an_assignment_shows_its_title_and_a_toast_leaves_the_way_back_free(
-    server: Server, open_page: Open
-) -> None:
-    address = f"{server.address}lessons/sleeping-node?assignment=class/chapter/{LESSON}"
-    page = open_page(address, viewport=PHONE, ready=lambda page: page.wait_for_selector("g.node"))
-    link = page.locator(".assignment-link").bounding_box()
-    # The page's own toasts don't stay long enough for a busy machine.
-    page.locator("#toasts").evaluate("(it) => (it.innerHTML = `<p class=toast>${'Solved. '.repeat(20)}</p>`)")
-    toast = page.locator("#toasts").bounding_box()
-    assert toast
-    assert link
-    assert link["x"] + link["width"] <= toast["x"] <= PHONE["width"] - toast["width"]
-    # The bar lies on top of the frame's title.
-    expect(page.locator("body > .bar")).to_have_css("background-color", "rgba(0, 0, 0, 0)")

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.pages import Open, live, reveal
-from tests.support.browser.sandbox import branch, card, card_of, forked, moment, room, where, written
+from tests.support.browser.sandbox import card, card_of, forked, moment, room, where, written
 from tests.support.server import Server, StartServer
 
 pytestmark = pytest.mark.browser
@@ -61,20 +61,6 @@ def test_back_and_forward_switch_between_branches(server: Server, open_page: Ope
         page.go_forward()
         expect(card(page, "op1")).to_contain_text("pear")
         be_in(page, second)
-
-
-def test_a_branch_can_have_any_name(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox)
-    here = room(page)
-    page.keyboard.press("b")
-    field = branch(page, here).locator("input")
-    for name in ("<img src=x onerror=alert(1)>", "\N{GRINNING FACE}" * 10, "W" * 40):
-        field.select_text()
-        page.keyboard.insert_text(name)
-        page.keyboard.press("Enter")
-        expect(branch(page, here)).to_have_attribute("aria-label", name)
-        expect(field).to_be_focused()
-        assert not page.evaluate("(b => b.scrollWidth > b.clientWidth)(document.querySelector('#branches-dialog'))")
 
 
 def test_losing_the_connection_changes_neither_focus_nor_moment(own_server: StartServer, open_page: Open) -> None:

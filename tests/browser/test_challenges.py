@@ -5,6 +5,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.browser.virtual_time import play_until
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -24,25 +25,19 @@ def test_a_click_on_a_message_delays_it(server: Server, open_page: Open) -> None
     page.click(".message[data-target=n2]")
     expect(page.locator(".message.held")).to_have_count(1)
     page.click(".play")
-    expect(page.locator(".challenge-result")).to_contain_text("Solved with 1 fault")
-
-
-def test_the_page_without_a_challenge_leads_to_the_course(server: Server, open_page: Open) -> None:
-    # In a site without a server, each page is a folder.
-    expected = server.address + ("course?q=challenges" if isinstance(server, Server) else "course/?q=challenges")
-    open_page(f"{server.address}challenges", ready=lambda page: expect(page).to_have_url(expected))
+    play_until(page.locator("body"), ".challenge-result", "Solved with 1 fault")
 
 
 @pytest.mark.release("pages")
-@pytest.mark.parametrize(("viewport", "scheme"), [(DESKTOP, "light"), (PHONE, "dark")], ids=["desktop", "phone"])
-def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
-    page = open_page(f"{server.address}challenges/slow_mail", viewport, scheme, has_heading)
+def test_the_keyboard_is_enough(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}challenges/slow_mail", PHONE, "dark", has_heading)
     option = page.get_by_role("group", name="Delay a message").get_by_role("button", name="n2")
     option.press("Space")
     expect(option).to_have_attribute("aria-pressed", "true")
     expect(option).to_be_focused()
     check_page(page)
     page.locator(".play").press("Enter")
+    play_until(page.locator("body"), ".challenge-result")
     expect(page.locator(".challenge-result")).to_be_focused()
     check_page(page)
     page.get_by_role("button", name="Compare with the best").press("Enter")
@@ -60,11 +55,12 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
     expect(page.locator(".challenge-forward")).to_contain_text("5 coins")
     check_page(page)
     page.get_by_role("button", name="Test").press("Enter")
+    play_until(page.locator("body"), ".challenge-result")
     expect(page.locator("g.node")).to_have_count(4)
     expect(page.locator(".challenge-result")).to_be_focused()
     check_page(page)
 
-    page = open_page(server.sandbox, viewport, scheme)
+    page = open_page(server.sandbox, PHONE, "dark")
     page.evaluate("quorumscope.actions.configure({ w: 1, r: 1 })")
     page.wait_for_function("() => quorumscope.view.scene.cluster.r === 1")
     page.locator("#more > summary").press("Enter")

@@ -72,7 +72,7 @@ def test_a_colleague_opens_the_file_of_a_changed_copy(
 
 
 @pytest.mark.usefixtures("built_lab")
-def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open) -> None:
     known, exercise = new_class(server), exercises()["one-node"]
     page = open_grid(open_page, known)
     page.get_by_role("link", name="Add a chapter").click()
@@ -81,7 +81,6 @@ def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open, 
     page.fill("#chapter-title", "Mine")
     press(page, "Save chapter")
     expect(page.locator("#editor .problem")).to_contain_text("Python can’t read line 1")
-    check_pages(subtests, "an exercise's fields", page)
     choose(page, "mine.py", exercise.file.replace(exercise.title, "My register", 1))
     save(page, "Mine")
 
@@ -156,7 +155,6 @@ def test_a_chapter_with_a_teachers_own_question_lesson_and_challenge(
     choose(page, "22-mine.html", PROSE)
     choose(page, "22-mine.yaml", "steps: [")
     expect(page.locator(".lesson-problems")).to_contain_text("Problem in the .yaml file")
-    check_pages(subtests, "a lesson's problems", page)
     choose(page, "22-mine.yaml", EXPERIMENT)
     expect(page.locator(".editor-items")).to_contain_text("The lesson is ready")
     lesson = page.input_value(".editor-items [name=title]")

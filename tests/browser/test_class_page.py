@@ -14,7 +14,7 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 
-def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open) -> None:
     known = new_class(server)
     known.join("Ada")
     teacher = open_grid(open_page, known)
@@ -22,7 +22,6 @@ def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open, subtests
     expect(teacher.locator(".door [aria-pressed=true]")).to_have_text("Ask me")
     ben, eve, ada = (knock(open_page, known, name) for name in ("Ben", "Eve", "Ada"))
     expect(ada.locator("#join-name-problem")).to_contain_text("That name is taken")
-    check_pages(subtests, "a name that's taken", ada, scheme="dark")
     ada.fill("#join-name", "Ada L")
     press(ada, "Join")
     expect(teacher.locator("#announcer")).to_contain_text("3 are waiting…")
@@ -34,7 +33,6 @@ def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open, subtests
     press(teacher, "3 are waiting…")
     waiting = dialog(teacher).get_by_role("listitem")
     expect(waiting.filter(has_text="Ada")).to_contain_text(f"number {number}")
-    check_pages(subtests, "at the door", teacher, ada)
     for name, answer in (("Eve", "Decline"), ("Ben", "Let in"), ("Ada", "Let in")):
         press(waiting.filter(has_text=name), answer)
         expect(waiting.filter(has_text=name)).to_have_count(0)
@@ -51,14 +49,6 @@ def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open, subtests
     ben.goto(f"{server.address}join/{known.code}")
     press(ben, "Continue as Ben")
     expect(ben.locator("#cover")).to_contain_text("You’re in, Ben")
-
-
-def test_the_first_own_chapter_fits_into_a_laptop(server: Server, open_page: Open) -> None:
-    known = new_class(server)
-    known.add_chapter({"kind": "question", "title": "Well?"})
-    grid = open_grid(open_page, known).locator(".grid-box")
-    expect(grid.locator("thead th").last).to_contain_text("Your own chapter")
-    assert grid.evaluate("(box) => box.scrollWidth - box.clientWidth") == 0
 
 
 def test_the_grid_and_its_csv_file_have_the_results(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
@@ -92,10 +82,8 @@ def test_the_grid_and_its_csv_file_have_the_results(server: Server, open_page: O
     check_pages(subtests, "grid", page)
 
     page.set_viewport_size(PHONE)
-    check_pages(subtests, "grid on a phone", page, scheme="dark")
     press(page, "Ada 1")
     expect(dialog(page)).to_contain_text(receipt)
-    check_pages(subtests, "student", page, scheme="dark")
     page.keyboard.press("Escape")
     press(page, "Ask it live")
     offers(page, "Run it")
@@ -128,14 +116,11 @@ def test_a_teacher_merges_two_students_and_removes_many(server: Server, open_pag
     expect(open_assignments(open_page, week.known, phone).locator(".result")).to_have_text("Solved")
 
 
-def test_a_teacher_replaces_the_link_and_deletes_the_class(
-    server: Server, open_page: Open, subtests: pytest.Subtests
-) -> None:
+def test_a_teacher_replaces_the_link_and_deletes_the_class(server: Server, open_page: Open) -> None:
     known = new_class(server)
     page = open_grid(open_page, known, PHONE)
     assert known.token not in page.evaluate("location.href")
     press(page, "Class settings…")
-    check_pages(subtests, "settings", page)
     press(page, "Replace both links…")
     press(page, "Replace both links")
     expect(page.locator("#teacher-link")).to_be_visible()

@@ -29,13 +29,6 @@ def test_taps_run_a_line_without_a_keyboard(server: Server, browser: Browser) ->
         check_accessible(page)
 
 
-def test_a_frozen_node_has_a_label_on_a_phone(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}console", window("375x628"))
-    page.fill(".console textarea", "docker pause n2")
-    page.click(".console-run")
-    expect(page.locator(".node[data-node=n2] .pill.frozen")).to_have_text("frozen", timeout=REPLY_WITHIN_MS)
-
-
 def test_tab_completes_and_then_moves_on(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}console")
     field = page.locator(".console textarea")

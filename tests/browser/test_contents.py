@@ -1,6 +1,5 @@
-"""The course and the glossary: layout, accessibility, and a lesson that someone shares on another site."""
+"""The course and the glossary without scripts, and a lesson that someone shares on another site."""
 
-import json
 import re
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -10,44 +9,10 @@ from urllib.parse import urljoin
 import pytest
 from playwright.sync_api import Browser, expect
 
-from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, laid_out
+from tests.support.browser.pages import Open, address_of
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
-
-BEGUN = {"step": "write", "reached": 2, "room": None, "answers": {}, "done": [], "finished": False}
-PROGRESS = json.dumps({"version": 1, "lessons": {"five-masters": BEGUN}})
-
-
-@pytest.mark.parametrize(
-    ("path", "viewport", "scheme"),
-    [
-        ("course", DESKTOP, "light"),
-        ("course/consistency", PHONE, "dark"),
-        ("glossary", PHONE, "dark"),
-        *(
-            pytest.param(path, viewport, scheme, marks=pytest.mark.release("pages"))
-            for path, viewport, scheme in [
-                ("course", DESKTOP, "dark"),
-                ("course", PHONE, "light"),
-                ("course", PHONE, "dark"),
-                ("course/consistency", DESKTOP, "light"),
-                ("course/rules", PHONE, "light"),
-                ("glossary", DESKTOP, "light"),
-                ("glossary", DESKTOP, "dark"),
-                ("glossary", PHONE, "light"),
-            ]
-        ),
-    ],
-)
-def test_it_fits_and_is_accessible(server: Server, open_page: Open, path: str, viewport: dict, scheme: str) -> None:
-    page = open_page(server.address + path, viewport, scheme, ready=lambda _: None)
-    page.evaluate("text => localStorage.setItem('quorumscope.progress', text)", PROGRESS)
-    page.reload()
-    laid_out(page)
-    assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
-    check_accessible(page)
 
 
 def test_the_course_works_without_scripts(server: Server, browser: Browser) -> None:

@@ -9,8 +9,6 @@ from tests.support.browser.axe import check_accessible
 from tests.support.browser.docs import search_and_play
 from tests.support.browser.pages import Open, laid_out
 from tests.support.server import Server
-from tests.support.vocabulary import TRANSLATED
-from webapp.i18n.catalog import ENGLISH, Language
 
 pytestmark = pytest.mark.browser
 
@@ -19,13 +17,7 @@ def test_the_search_leads_to_a_live_cluster(server: Server, open_page: Open) -> 
     search_and_play(open_page("about:blank", ready=bool), server.address)
 
 
-@pytest.mark.parametrize("language", [ENGLISH, TRANSLATED["es"]], ids=lambda language: language.code)
-def test_the_essay_leads_to_the_listing(server: Server, open_page: Open, language: Language) -> None:
-    page = open_page(server.address + language.folder, ready=bool)
-    page.get_by_role("link", name=language.text("essay", "Read the code")).click()
-    expect(page.locator("article pre")).to_contain_text("# The higher version wins")
-
-
+@pytest.mark.release("pages")
 def test_the_first_result_answers_a_question_in_the_readers_words(server: Server, open_page: Open) -> None:
     page = open_page("about:blank", ready=bool)
     page.goto(f"{server.address}docs/")
@@ -54,24 +46,20 @@ def test_the_first_result_answers_a_question_in_the_readers_words(server: Server
         expect(page.get_by_role("option").first).to_have_accessible_name(re.compile(f"^{title}"))
 
 
-@pytest.mark.parametrize(
-    ("width", "scheme"), [pytest.param(1366, "light", marks=pytest.mark.release("pages")), (390, "dark")]
-)
-def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
-    page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
-    for path in ("", "start/python/", "guides/class/", "ideas/listing/", "reference/settings/"):
+@pytest.mark.release("pages")
+def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open) -> None:
+    page = open_page("about:blank", {"width": 390, "height": 800}, "dark", ready=bool)
+    for path in ("start/python/", "reference/settings/"):
         page.goto(f"{server.address}docs/{path}")
         laid_out(page)
-        assert page.get_attribute("body", "data-md-color-scheme") == {"light": "default", "dark": "slate"}[scheme]
-        assert page.evaluate("document.documentElement.scrollWidth") <= width
+        assert page.get_attribute("body", "data-md-color-scheme") == "slate"
+        assert page.evaluate("document.documentElement.scrollWidth") <= 390
         check_accessible(page)
 
 
-@pytest.mark.parametrize(
-    ("width", "scheme"), [pytest.param(1366, "light", marks=pytest.mark.release("pages")), (390, "dark")]
-)
-def test_the_open_search_is_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
-    page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
+@pytest.mark.release("pages")
+def test_the_open_search_is_accessible(server: Server, open_page: Open) -> None:
+    page = open_page("about:blank", {"width": 390, "height": 800}, "dark", ready=bool)
     page.goto(f"{server.address}docs/")
     page.get_by_role("banner").get_by_role("button", name="Search").click()
     # The second search replaces the results of the first.

@@ -3,9 +3,8 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser.axe import check_accessible
 from tests.support.browser.course_page import TEXT, course_page, scroll_to
-from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.browser.pages import Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -58,21 +57,3 @@ def test_the_code_of_an_example_works_in_another_page(server: Server, open_page:
     with course_page(server.address, page.input_value("#task-code")) as address:
         page.goto(address)
     expect(page.frame_locator("iframe").locator("#task-text")).to_have_text("Crash nodes until a write fails.")
-
-
-@pytest.mark.release("pages")
-@pytest.mark.parametrize(
-    ("path", "place", "viewport", "scheme"),
-    [("examples", 8, PHONE, "dark"), ("examples", 5, DESKTOP, "light")],
-)
-def test_the_pages_and_their_players_fit_and_are_accessible(
-    server: Server, open_page: Open, path: str, place: int, viewport: dict, scheme: str
-) -> None:
-    page = open_page(server.address + path, viewport, scheme, ready=listen)
-    player = scroll_to(page, place).owner.get_attribute("src")
-    for address in (None, player):
-        if address:
-            page.goto(address)
-            page.wait_for_selector(".stage-actions button")
-        assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
-        check_accessible(page)

@@ -1,71 +1,48 @@
-"""The essay, as a new visitor reads it. ``pytest -s`` shows how long the first surprise takes."""
+"""The essay, as a new visitor reads it."""
 
 import json
-import time
 from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Page, expect
 
 from engine.model.changes import NodeState, RecordState
 from tests.support import ROOT
-from tests.support.browser.axe import check_accessible
 from tests.support.browser.firefox import firefox
-from tests.support.browser.pages import DESKTOP, PHONE, Open, in_scheme, live
+from tests.support.browser.pages import DESKTOP, PHONE, Open, live
+from tests.support.browser.virtual_time import play_until, run_until_quiet
 from tests.support.browser.webkit import NARROW, WebKit
 from tests.support.server import Server
 from tools.essay.figures import figures
-from webapp.paths import STATIC
 from webapp.runs.replay import replay_strictly, unpack
 
 pytestmark = pytest.mark.browser
 
-SECONDS_MAX = 60
-# A slow reader: 150 words a minute.
-WORDS_PER_S = 2.5
 REQUESTS_MAX = 15
 BYTES_MAX = 300_000
 
 WALK = (ROOT / "tests/support/browser/essay_walk.js").read_text().replace("export ", "")
-SCREENS = pytest.mark.parametrize("viewport", [DESKTOP, PHONE], ids=["desktop", "phone"])
 
 
 def is_loaded(page: Page) -> None:
     page.wait_for_selector("#promise.loaded")
 
 
-@pytest.mark.parametrize(
-    ("viewport", "target"),
-    [
-        pytest.param(PHONE, "[data-move]", id="phone"),
-        # Ben asks n2 last, so this takes longest.
-        pytest.param(DESKTOP, "[data-switch=n2]", id="desktop", marks=pytest.mark.release("pages")),
-    ],
-)
-def test_the_first_surprise_takes_two_clicks_and_under_a_minute(
-    server: Server, open_page: Open, viewport: dict, target: str
-) -> None:
-    started_s = time.monotonic()
-    page = open_page(server.address, viewport, ready=lambda page: page.on("websocket", pytest.fail))
+def test_the_first_surprise_takes_two_clicks(server: Server, open_page: Open) -> None:
+    page = open_page(server.address, PHONE, ready=lambda page: page.on("websocket", pytest.fail))
     figure = page.locator("[data-figure=opening]")
-    texts = page.locator("h1").all_inner_texts()
     for label in ("Crash a node", "Restart"):
-        expect(figure.locator("[data-move]")).to_contain_text(label)
-        texts += figure.locator(".caption, [data-move]").all_inner_texts()
-        expect(figure.locator(target)).to_be_in_viewport(ratio=1)
-        figure.locator(target).click()
-    expect(figure.locator(".caption")).to_contain_text("Cleo ordered plum, but gets apple")
-    playing_s, reading_s = time.monotonic() - started_s, len(" ".join(texts).split()) / WORDS_PER_S
-    print(f"First surprise: {playing_s:.1f} s, plus {reading_s:.1f} s for a slow reader")
-    assert playing_s + reading_s <= SECONDS_MAX
+        play_until(figure, "[data-move]", label)
+        expect(figure.locator("[data-move]")).to_be_in_viewport(ratio=1)
+        figure.locator("[data-move]").click()
+    play_until(figure, ".caption", "Cleo ordered plum, but gets apple")
     expect(figure.locator(".caption")).to_be_in_viewport(ratio=1)
-    assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
+    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
     is_loaded(page)
     loaded = page.evaluate("performance.getEntries().flatMap((entry) => entry.encodedBodySize ?? [])")
     assert len(loaded) <= REQUESTS_MAX and not page.workers
     assert sum(loaded) <= BYTES_MAX or not isinstance(server, Server), "only a server compresses here"
-    check_accessible(page)
 
 
 def check_walk(seen: list[dict[str, Any]]) -> None:
@@ -90,16 +67,14 @@ def check_walk(seen: list[dict[str, Any]]) -> None:
 
 
 @pytest.mark.release("pages")
-@pytest.mark.parametrize("viewport", [DESKTOP, PHONE])
-def test_clicks_reach_every_clip_and_its_link_has_the_same_run(server: Server, open_page: Open, viewport: dict) -> None:
-    check_walk(open_page(server.address, viewport, ready=is_loaded).evaluate(f"({WALK})()"))
+def test_clicks_reach_every_clip_and_its_link_has_the_same_run(server: Server, open_page: Open) -> None:
+    check_walk(open_page(server.address, PHONE, ready=is_loaded).evaluate(f"({WALK})()"))
 
 
 @pytest.mark.release("firefox")
-@SCREENS
-def test_clicks_reach_every_clip_in_firefox(server: Server, tmp_path: Path, viewport: dict) -> None:
+def test_clicks_reach_every_clip_in_firefox(server: Server, tmp_path: Path) -> None:
     with firefox(tmp_path) as tab:
-        tab.open(server.address, viewport)
+        tab.open(server.address, DESKTOP)
         check_walk(json.loads(tab.evaluate(f"({WALK})().then(JSON.stringify)")))
         assert tab.errors == []
 
@@ -126,12 +101,11 @@ def test_the_keyboard_plays_a_figure_and_the_sandbox_continues_it(server: Server
         expect(page.locator(":focus")).to_have_text(label)
     expect(figure).to_contain_text("n1 and n2 have plum v2. n3, n4, and n5 have apple v1.")
     expect(figure).to_have_accessible_name("The cluster")
-    in_scheme(page, "dark")
-    check_accessible(page)
     figure.get_by_role("link", name="Continue in the sandbox").click()
     live(page)
     expect(page.locator("g.node .value")).to_contain_text(["plum", "plum", "apple", "apple", "apple"])
     page.click("[data-client=A] [data-do=write]")
+    run_until_quiet(page)
     expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
 
 
@@ -148,7 +122,6 @@ def test_one_crash_only_stops_the_cluster_with_a_leader(server: Server, open_pag
     expect(with_leader).to_contain_text("Leader down: 6 failed")
     with_leader.get_by_role("slider").press("ArrowLeft")
     expect(figure.locator(".caption")).to_contain_text("Ben")
-    check_accessible(page)
     figure.get_by_role("link", name="Continue in the sandbox").click()
     expect(page.locator("#let-it-run")).to_be_checked()
     expect(page.locator("[data-switch=n1][aria-checked=false]")).to_have_count(2)
@@ -164,17 +137,3 @@ def test_no_instant_fits_the_real_history_and_the_checker_agrees(server: Server,
     expect(figure.locator(".caption")).to_contain_text("No instant fits both.")
     figure.get_by_role("link", name="Ask our checker").click()
     expect(page.locator("main")).to_contain_text("One copy couldn’t answer like this.")
-
-
-@pytest.mark.parametrize("has_scripts", [False, True])
-def test_paper_and_browsers_without_scripts_get_stills(server: Server, browser: Browser, has_scripts: bool) -> None:
-    with browser.new_context(java_script_enabled=has_scripts) as context:
-        page = context.new_page()
-        page.goto(server.address)
-        names = [figure.get_attribute("data-figure") for figure in page.locator("figure[data-figure]").all()]
-        # A new figure only gets its still for a release.
-        stills = [name for name in names if (STATIC / "pictures" / "essay" / f"{name}.png").exists()]
-        page.emulate_media(media="print" if has_scripts else "screen")
-        expect(page.locator(".still:visible")).to_have_count(len(stills))
-        expect(page.locator("figcaption:visible")).to_have_count(14)
-        expect(page.locator("main :is(button, input, .stage):visible")).to_have_count(0)

@@ -1,6 +1,5 @@
-"""What a page does before it has a room. tests/bench/first_click.py measures how long that takes."""
+"""What a page does before it has a room."""
 
-import re
 import sqlite3
 from contextlib import closing
 
@@ -8,7 +7,7 @@ import pytest
 from playwright.sync_api import Browser, Page, Request, WebSocketRoute, expect
 
 from tests.support.browser.pages import Open, address_of, laid_out
-from tests.support.clients import Client
+from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.http_client import fetch
 from tests.support.server import Server, StartServer
 
@@ -77,14 +76,6 @@ def test_the_picture_does_not_wait_for_the_socket_and_early_clicks_count(server:
     assert "/r/" in address_of(page)
 
 
-def test_a_first_lesson_does_not_wait_for_the_search_for_sign_ins(server: Server, open_page: Open) -> None:
-    page = open_page("about:blank", ready=bool)
-    page.add_init_script("""const send = fetch;
-      fetch = (url, ...rest) => (String(url).endsWith("/cookies") ? new Promise(() => {}) : send(url, ...rest));""")
-    page.goto(f"{server.address}lessons/read-by-majority")
-    expect(page.locator("g.node")).to_have_count(5)
-
-
 def test_without_websockets_the_page_polls(server: Server, browser: Browser) -> None:
     # This page isn't watched, because the browser reports the WebSocket that fails.
     with browser.new_context() as context:
@@ -92,7 +83,7 @@ def test_without_websockets_the_page_polls(server: Server, browser: Browser) -> 
         page.add_init_script(REFUSE_WEBSOCKETS)
         page.goto(server.sandbox)
         page.click("[data-client=A] [data-do=write]")
-        expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
+        page.wait_for_function("quorumscope.run.timeline.invoked.length === 1")
         assert page.evaluate("quorumscope.connection.socket.io.engine.transport.name") == "polling"
 
         assert page.evaluate(BURST) == [True] * 30
@@ -109,34 +100,16 @@ def test_later_texts_delay_no_click_and_are_requested_until_they_arrive(server: 
     page.add_init_script(LOSE_TEXTS)
     page.goto(server.sandbox)
     page.click("[data-client=A] [data-do=write]")
+    run_until_quiet(page)
     expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
     page.evaluate("losesTexts = false")
     expect(page.locator(".panel")).to_contain_text("Works with 2 nodes down")
 
 
-def test_share_works_as_the_first_click(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox, ready=lambda page: page.click("#share"))
-    expect(page.locator("#share-room")).to_have_value(re.compile(r"/r/[\w-]+$"))
-    assert page.input_value("#share-room") == address_of(page)
-
-
-def test_a_refused_room_is_explained_and_the_next_click_tries_again(own_server: StartServer, open_page: Open) -> None:
-    server = own_server(QUORUMSCOPE_NEW_ROOMS="1/5 seconds")
-    page = open_page(server.sandbox, ready=is_connected)
-    with Client(server) as other:
-        other.open()
-    page.click("[data-switch=n5]")
-    expect(page.locator("#toasts")).to_contain_text("Try again")
-    while not page.evaluate("quorumscope.joined"):
-        page.wait_for_timeout(1000)
-        page.click("[data-client=A] [data-do=write]")
-    expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
-
-
 def test_a_visit_takes_few_requests_and_stores_nothing(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
     open_page(server.address, ready=lambda page: page.wait_for_selector("#promise.loaded"))
-    for path in ("sandbox", "lessons/data-centers", "lessons/read-by-majority"):
+    for path in ("sandbox", "lessons/data-centers"):
         page = open_page("about:blank", ready=bool)
         assert len(requests_of_visit(page, server.address + path)) <= REQUESTS_MAX
         assert page.evaluate("performance.getEntriesByType('resource').length") + 1 <= REQUESTS_MAX

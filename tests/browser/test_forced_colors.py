@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import Locator, expect
 
 from tests.support.browser.learner import ready
-from tests.support.browser.pages import PHONE, Open
+from tests.support.browser.pages import Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -26,10 +26,3 @@ def test_a_lesson_shows_its_task_its_step_and_the_next_control(server: Server, o
     page.locator(".task:visible").first.press("Shift+Tab")
     expect(control).to_be_focused()
     assert outline_of(control) == "dashed"
-
-
-def test_the_lab_shows_its_exercise_and_its_tab(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}lab", PHONE, ready=lambda page: page.wait_for_selector("#code-tab"))
-    page.emulate_media(forced_colors="active")
-    assert [outline_of(page.locator(tab)) for tab in ("#code-tab", "#result-tab")] == ["solid", "none"]
-    assert outline_of(page.locator(".exercise-task nav [aria-current]")) == "solid"

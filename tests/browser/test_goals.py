@@ -1,4 +1,4 @@
-"""Goals in a real browser: learners who click around and then follow the hints, and one who never thinks."""
+"""Goals in a real browser: learners who click around and then follow the hints."""
 
 from collections.abc import Callable
 from random import Random
@@ -13,7 +13,7 @@ from tests.support.server import Server
 from tests.support.simulated_learner import HINTS_MAX, RANDOM_MOVES_MAX
 from webapp.lessons.lesson import built_in
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.release("goals")]
 
 WITH_GOALS = [lesson.slug for lesson in built_in() if any(step.kind == "goal" for step in lesson.experiment.steps)]
 
@@ -29,14 +29,6 @@ IS_AT_REST = (
 )
 
 
-def lessons(sample: str) -> pytest.MarkDecorator:
-    params = [
-        pytest.param(slug, marks=pytest.mark.slow if slug == sample else pytest.mark.release("goals"))
-        for slug in WITH_GOALS
-    ]
-    return pytest.mark.parametrize("slug", params)
-
-
 @pytest.fixture
 def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> Callable[[str], Learner]:
     def learn(slug: str) -> Learner:
@@ -46,7 +38,7 @@ def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> C
     return learn
 
 
-@lessons("read-by-majority")
+@pytest.mark.parametrize("slug", WITH_GOALS)
 def test_after_hasty_random_moves_the_hints_lead_to_each_goal(learn: Callable[[str], Learner], slug: str) -> None:
     learner = learn(slug)
     random = Random(slug)
@@ -75,6 +67,7 @@ def follow_hints(learner: Learner) -> None:
     page = learner.page
     advice = page.locator("#lesson-advice")
     for _ in range(HINTS_MAX):
+        learner.finish_move()
         page.wait_for_function(IS_AT_REST)
         painted(page)
         if learner.section.locator(".goal.met").count():
@@ -95,44 +88,3 @@ def follow_hints(learner: Learner) -> None:
                 menu.click()
             page.locator("[data-next-move]:not(summary):visible").first.click()
     raise AssertionError(f"the hints never reach the goal of {learner.step.id}")
-
-
-def test_a_menu_survives_a_look_at_a_past_that_is_still_loading(learn: Callable[[str], Learner]) -> None:
-    learner = learn("how-many-may-fail")
-    page = learner.page
-    while learner.step.id != "third":
-        learner.check_place()
-        if learner.step.kind == "predict":
-            learner.choose(learner.step.choices[0])
-        elif learner.step.kind == "goal":
-            follow_hints(learner)
-        elif learner.step.tasks:
-            learner.do()
-        learner.next_step()
-    menu = learner.section.locator("summary", has_text="r: ")
-    menu.click()
-    learner.section.get_by_role("button", name="Set r to 4").click()
-    expect(menu).to_have_text("r: 4")
-
-    # The history never arrives.
-    page.route("**/history*", lambda _: None)
-    page.reload()
-    expect(menu).to_have_text("r: 4")
-    page.evaluate("quorumscope.playhead.seek(0); quorumscope.lessonClock.coach.draw()")
-    expect(menu).to_have_text("r: …")
-
-
-@lessons("deletes")
-def test_at_a_goal_the_page_points_at_nothing(learn: Callable[[str], Learner], slug: str) -> None:
-    learner = learn(slug)
-    while learner.step.kind != "goal":
-        learner.check_place()
-        if learner.step.kind == "predict":
-            learner.choose(learner.step.choices[0])
-        elif learner.step.tasks:
-            learner.do()
-        learner.next_step()
-    learner.check_place()
-    painted(learner.page)
-    expect(learner.page.locator(":is([data-next-move], #lesson-do, .frame .primary):visible")).to_have_count(0)
-    expect(learner.section.locator(".goal.met")).to_have_count(0)

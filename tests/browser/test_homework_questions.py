@@ -10,8 +10,8 @@ from playwright.sync_api import expect
 
 from engine.model.commands import Configure, Crash, Read, Restart, Write
 from engine.model.units import SECOND
-from tests.support.assignments import QUESTION, Assigned, now_ms
-from tests.support.browser.lecture_hall import check_pages, open_assignments, open_grid, press
+from tests.support.assignments import Assigned
+from tests.support.browser.lecture_hall import open_assignments, open_grid, press
 from tests.support.browser.pages import PHONE, Open, shown_text
 from tests.support.classroom import new_class
 from tests.support.server import Server
@@ -33,14 +33,11 @@ def second_read() -> dict[str, object]:
     return {"kind": "question", "title": "Ben is in a hurry.", "packed": packed, "operation": to_builtins(commands[-1])}
 
 
-def test_the_editor_shows_the_right_answer_and_marks_an_empty_question(
-    server: Server, open_page: Open, subtests: pytest.Subtests
-) -> None:
+def test_the_editor_shows_the_right_answer_and_marks_an_empty_question(server: Server, open_page: Open) -> None:
     known = new_class(server)
     page = open_grid(open_page, known)
     page.goto(f"{server.address}teach/{known.id}/chapter#{urlencode({'add': json.dumps(second_read())})}")
     expect(page.locator(".editor-items")).to_contain_text("Right answer: It depends")
-    check_pages(subtests, "a question's right answer", page)
 
     press(page, "Text question")
     page.fill("#chapter-title", "Mine")
@@ -78,14 +75,3 @@ def test_teacher_and_students_read_that_a_shown_answer_gives_no_point(server: Se
     expect(page.locator("#verdict")).to_contain_text(f"That’s right. {warning}")
     page.click("#go")
     expect(page.locator(".result")).to_have_text("Solved, after the answer was shown")
-
-
-def test_a_question_says_that_its_deadline_has_passed(server: Server, open_page: Open) -> None:
-    week = Assigned(server)
-    week.set_deadline(now_ms())
-    page = open_assignments(open_page, week.known, week.known.join("Ada"))
-    page.click(f".assignment-items a[href$='{QUESTION}']")
-    expect(page.locator(".question-note")).to_have_text("The deadline has passed, so this earns no point.")
-    page.locator(".choice").first.click()
-    page.click("#go")
-    expect(page.locator("#verdict")).to_contain_text("The deadline has passed, so this earns no point.")

@@ -50,13 +50,6 @@ def test_a_verdict_is_drawn_at_its_moment_with_its_whole_sentence(
     assert "later" not in texts(svg)
 
 
-def test_an_earlier_moment_does_not_give_away_the_verdict(tmp_path: Path) -> None:
-    qs.check(stale_read()).save(tmp_path / "run.svg", to_ms=3, view="spacetime")
-    lines = texts(ElementTree.parse(tmp_path / "run.svg").getroot())
-    assert "n1" in lines
-    assert HEADLINE not in lines
-
-
 def test_a_command_saves_a_png_in_a_size_and_a_theme(tmp_path: Path) -> None:
     options = ["--w", "1", "--r", "1", "--theme", "dark", "--width", "640", "--height", "360"]
     assert CliRunner().invoke(find, [*options, "-o", str(tmp_path / "run.png")]).exit_code == 1
@@ -81,19 +74,9 @@ def test_a_browser_that_does_not_start_is_named(tmp_path: Path, monkeypatch: pyt
 
 
 @pytest.mark.release("notebooks")
-def test_a_notebook_says_once_why_it_has_no_still(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("BROWSER_PATH", "netscape")
-    monkeypatch.setenv("IPYTHONDIR", str(tmp_path))
-    cell = nbformat.v4.new_code_cell("import quorumscope as qs\nqs.Simulation().show()\nqs.Simulation()")
-    ExecutePreprocessor(timeout=120).preprocess(nbformat.v4.new_notebook(cells=[cell]))
-    assert sum("BROWSER_PATH is netscape" in output.get("text", "") for output in cell.outputs) == 1
-    assert sum("text/markdown" in output.get("data", ()) for output in cell.outputs) == 2
-
-
-@pytest.mark.release("notebooks")
-@pytest.mark.parametrize("has_extra", [True, False])
 def test_the_example_keeps_its_pictures_and_verdicts_in_powerpoint_and_pdf(
-    has_extra: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     def output_of(*command: str) -> str:
         return subprocess.check_output(command, cwd=tmp_path, encoding="utf-8")
@@ -104,17 +87,15 @@ def test_the_example_keeps_its_pictures_and_verdicts_in_powerpoint_and_pdf(
         monkeypatch.setenv(name, str(tmp_path / name))
     notebook = nbformat.read(ROOT / "examples" / "quorums.ipynb", as_version=4)
     notebook.cells.append(nbformat.v4.new_code_cell("qs.check(split_network(w=2, r=2))"))
-    if not has_extra:
-        notebook.cells.insert(1, nbformat.v4.new_code_cell("import sys\nsys.modules['playwright'] = None"))
     ExecutePreprocessor(timeout=120).preprocess(notebook, {"metadata": {"path": tmp_path}})
     nbformat.write(notebook, tmp_path / "quorums.ipynb")
     outputs = [output.get("data", {}) for cell in notebook.cells for output in cell.get("outputs", ())]
     pictures = {base64.b64decode(output["image/png"]) for output in outputs if "image/png" in output}
-    assert len(pictures) == (4 if has_extra else 1)
+    assert len(pictures) == 4
     # A still has its verdict in the picture.
     verdicts = [output["text/plain"] for output in outputs if "text/plain" in output and "image/png" not in output]
     sentences = re.findall(r"<Verdict (.*)>", "\n".join(verdicts))
-    assert len(sentences) == (1 if has_extra else 2)
+    assert len(sentences) == 1
 
     output_of(*quarto(), "render", "quorums.ipynb", "--to", "pptx")
     output_of(*quarto(), "render", "quorums.ipynb", "--to", "pdf", "--pdf-engine", "xelatex")

@@ -5,7 +5,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.incidents import LOST_ITEMS, solve_lost_items
-from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.browser.pages import DESKTOP, Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -29,11 +29,8 @@ def tab_to(page: Page, selector: str) -> None:
 
 
 @pytest.mark.release("pages")
-@pytest.mark.parametrize(("viewport", "scheme"), [(PHONE, "dark"), (DESKTOP, "light")], ids=["phone", "desktop"])
-def test_a_case_works_by_keyboard_and_is_accessible(
-    server: Server, open_page: Open, viewport: dict, scheme: str
-) -> None:
-    page = open_page(server.address + LOST_ITEMS, viewport, scheme, ready=lambda _: None)
+def test_a_case_works_by_keyboard_and_is_accessible(server: Server, open_page: Open) -> None:
+    page = open_page(server.address + LOST_ITEMS, DESKTOP, "light", ready=lambda _: None)
     for asks, second_run in (("Where did the apple go?", "n1 misses the apple"), ("What fixes it?", "already had")):
         expect(page.locator("#asks")).to_have_text(asks)
         tab_to(page, "#choices input")

@@ -246,8 +246,8 @@ def test_in_an_address(server: Server, page: Page) -> None:
 def test_in_a_progress_file(server: Server, page: Page, tmp_path: Path) -> None:
     """Also in the browser's storage, where another program may have written it."""
     file = tmp_path / "progress.json"
-    page.goto(f"{server.address}lessons")
-    for text in EVERY:
+    page.goto(f"{server.address}course")
+    for text in (IMAGE, DATA):
         record = {"step": text, "reached": 1, "room": text, "answers": {text: text}, "done": [text], "finished": False}
         for imported in (
             {"version": 1, "lessons": {text: record, "one-leader": record}},

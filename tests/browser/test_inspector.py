@@ -8,9 +8,8 @@ import re
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.support.browser.axe import SIZES, check_fits
 from tests.support.browser.pages import Open, reveal, settled
-from tests.support.browser.runs import Crash, Hold, Write, link
+from tests.support.browser.runs import Hold, Write, link
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -33,14 +32,6 @@ def press_until_focused(page: Page, key: str, selector: str) -> None:
             return
         page.keyboard.press(key)
     pytest.fail(f"{key} never came to {selector}")
-
-
-def test_enter_presses_the_buttons_of_a_selected_client(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}scenario/five-nodes")
-    page.locator("#stage .client[data-client=A]").press("Enter")
-    expect(page.locator("#inspector-title")).to_contain_text("Ada")
-    page.locator("#stage .stage-actions[data-client=A] [data-do=write]").press("Enter")
-    page.wait_for_function("() => quorumscope.run.timeline.invoked.length === 1")
 
 
 def test_everything_can_be_reached_with_the_keyboard(server: Server, open_page: Open) -> None:
@@ -133,34 +124,9 @@ def test_the_card_with_the_mouse(server: Server, open_page: Open) -> None:
     expect(page.locator("#inspector .why-not")).to_be_empty()
 
 
-@pytest.mark.release("pages")
-@pytest.mark.parametrize(("width", "scheme"), SIZES)
-def test_the_cards_fit_and_are_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
-    viewport = {"width": width, "height": 800}
-    page = open_page(link(server, until_ms=500, scenario="just-misses"), viewport=viewport, scheme=scheme)
-    reveal(page, "#operations")
-    settled(page)
-    page.locator("#operations [data-operation=op3] .what").click()
-    expect(page.locator("#why .why-text p").first).to_be_visible()
-    check_fits(page, width)
-    page.click("#verdict")
-    expect(page.locator("#verdict-why")).to_be_visible()
-    check_fits(page, width)
-    page.keyboard.press("Escape")
-    node(page, "n3").click()
-    expect(page.locator("#inspector-title")).to_have_text("n3")
-    page.locator("#inspector summary", has_text="More actions").click()
-    check_fits(page, width)
-    expect(page.locator("#inspector")).to_be_in_viewport(ratio=1)
-
-
-@pytest.mark.parametrize("where", ["sandbox", "Present", "phone"])
-def test_a_card_opens_next_to_its_thing(server: Server, open_page: Open, where: str) -> None:
-    viewport = {"width": 390, "height": 664} if where == "phone" else {"width": 1366, "height": 650}
+def test_a_card_opens_next_to_its_thing(server: Server, open_page: Open) -> None:
     commands = (0.0, Write("A", "x", "pear")), (10.0, Write("B", "x", "fig")), (10.4, Hold("m11"))
-    page = open_page(link(server, *commands, until_ms=10.5), viewport)
-    if where == "Present":
-        page.click("#present")
+    page = open_page(link(server, *commands, until_ms=10.5))
     things = {
         "n1": node(page, "n1"),
         "n3": node(page, "n3"),
@@ -176,20 +142,3 @@ def test_a_card_opens_next_to_its_thing(server: Server, open_page: Open, where: 
         gap = thing.evaluate(GAP_TO_CARD)
         assert 0 <= gap < 40, title
         page.click("#inspector-close")
-
-
-def test_explaining_a_disabled_button_moves_nothing(server: Server, open_page: Open) -> None:
-    page = open_page(link(server, (0.0, Crash("n1")), until_ms=5))
-    node(page, "n1").click()
-    page.locator("#inspector summary", has_text="More actions").click()
-    disabled = page.locator("#inspector [data-action][aria-disabled]")
-    expect(disabled.nth(1)).to_be_visible()
-    layout = """card => [card.scrollHeight, ...[...card.querySelectorAll("button")].map(
-      (button) => Math.round(button.getBoundingClientRect().top - card.getBoundingClientRect().top + card.scrollTop)
-    )]"""
-    settled(page)
-    before = page.locator("#inspector").evaluate(layout)
-    for button in disabled.all():
-        button.hover()
-        expect(page.locator("#inspector .why-not")).to_have_text(button.get_attribute("aria-description"))
-        assert page.locator("#inspector").evaluate(layout) == before

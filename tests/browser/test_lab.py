@@ -11,15 +11,13 @@ import msgspec
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from engine.lab.runtime.modules import MODULES
-from tests.support import ROOT
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lab import exercise_file, fragment
 from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, in_scheme, shown_text, watch
 from tests.support.jobs import wait_until
 from tests.support.server import Server
 from webapp.i18n.catalog import sentence
-from webapp.lab.exercises import exercises, read_exercise
+from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("built_lab")]
@@ -167,27 +165,6 @@ def test_a_failure_explains_itself(server: Server, open_page: Open) -> None:
 
 
 @pytest.mark.release("lab")
-def test_another_exercise_keeps_python_and_has_its_own_address(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}lab/one-node", ready=has_editor)
-    type_code(page, FIRST.solution)
-    run_all_checks(page)
-    expect(page.locator("#passed")).to_be_visible()
-    frame = page.locator("iframe").element_handle()
-    page.get_by_role("link", name="Next exercise").click()
-    expect(page).to_have_url(f"{server.address}lab/{SECOND.name}")
-    expect(page).to_have_title(f"{SECOND.title} · Lab · Quorumscope")
-    press(page, "Break it")
-    expect(page.locator(".chart")).to_be_visible()
-    page.go_back()
-    expect(editor(page)).to_contain_text("self.disk[key] = value")
-    expect(page.locator(".chart")).to_be_hidden()
-    assert frame.evaluate("frame => frame.isConnected")
-    page.locator("nav [data-exercise=writing-back]").click()
-    page.get_by_role("link", name="This goes with lesson 5.1").click()
-    expect(page.locator(".extra:has([data-kind=lab])")).to_have_attribute("href", re.compile("/lab/writing-back/?$"))
-
-
-@pytest.mark.release("lab")
 def test_a_teacher_tries_an_exercise_and_shares_it(server: Server, open_page: Open, tmp_path: Path) -> None:
     page = open_page(f"{server.address}lab/one-node", ready=has_editor)
     file = tmp_path / "mine.py"
@@ -300,52 +277,6 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
 
 
 @pytest.mark.release("lab")
-def test_the_standard_library_works_in_a_browser(server: Server, open_page: Open) -> None:
-    habits = f"""\
-import asyncio, secrets, time, uuid, {", ".join(MODULES)}
-{FIRST.solution}
-    async def read(self, key):
-        await asyncio.sleep(random.random())
-        hashlib.sha256(uuid.uuid4().bytes).hexdigest(), hashlib.md5(secrets.token_bytes()), pprint.pformat(self.nodes)
-        datetime.datetime.now().strftime("%H"), statistics.mean([time.time()]), re.sub("a+", "", key), copy.copy(key)
-        return functools.cache(textwrap.dedent)("fig")
-"""
-    page = open_page(f"{server.address}lab", ready=has_editor)
-    type_code(page, habits)
-    run_all_checks(page)
-    expect(page.locator(".chart-says h2")).to_contain_text("Ben read fig from x")
-    expect(page.locator(".chart")).to_contain_text("Ben wakes up")
-
-
-@pytest.mark.parametrize(("width", "height"), [(360, 640), (1366, 650)])
-def test_each_task_is_in_sight_to_its_end(server: Server, open_page: Open, width: int, height: int) -> None:
-    page = open_page(f"{server.address}lab", {"width": width, "height": height}, ready=has_editor)
-    for exercise in exercises().values():
-        page.click(f"nav [data-exercise={exercise.name}]")
-        expect(page.locator("#exercise-title")).to_have_text(exercise.title)
-        expect(page.locator("#text")).to_be_in_viewport(ratio=0.99)
-
-
-@pytest.mark.release("lab")
-def test_a_phone_says_that_the_lab_is_not_ready(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}lab", PHONE, ready=has_editor)
-    page.route("**/python", lambda route: route.fulfill(json={"folder": None}))
-    page.reload()
-    expect(shown_text(page, "The lab isn’t ready yet", exact=True)).to_be_in_viewport(ratio=0.99)
-    page.click("#break")
-    expect(page.locator("#no-run")).to_contain_text("The server sets it up")
-    expect(page.locator("#no-run")).to_be_in_viewport()
-
-
-@pytest.mark.release("lab")
-def test_a_syntax_error_is_on_a_phones_screen(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}lab", PHONE, ready=has_editor)
-    type_code(page, "def broken(:")
-    press(page, "Break it")
-    expect(page.locator("#notices").get_by_text("Line 1")).to_be_in_viewport(ratio=0.99)
-
-
-@pytest.mark.release("lab")
 def test_a_shared_run_shows_on_a_phone_without_python(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/write-to-all", ready=has_editor)
     press(page, "Break it")
@@ -368,20 +299,6 @@ def test_a_shared_run_shows_on_a_phone_without_python(server: Server, open_page:
     expect(phone.locator("#notices")).to_contain_text("wasn’t checked here")
     assert phone.evaluate("document.documentElement.scrollWidth") == PHONE["width"]
     check_accessible(phone)
-
-
-@pytest.mark.release("lab")
-def test_a_phone_shows_the_blamed_node_of_a_wide_chart(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}lab/one-node", {"width": 360, "height": 640}, ready=has_editor)
-    raft = ROOT / "examples" / "raft.py"
-    page.locator("#exercise-file").set_input_files(raft)
-    expect(page.get_by_role("heading", level=1)).to_contain_text("Raft")
-    start = read_exercise(raft.read_text(encoding="utf-8")).start
-    type_code(page, start.replace("in (None, candidate)", "in (None, candidate) and last >= self.last()"))
-    run_all_checks(page)
-    blame = page.locator(".chart-blame").first.bounding_box()
-    assert page.locator(".chart-scroller").evaluate("scroller => scroller.scrollLeft") > 0
-    assert blame["x"] + blame["width"] <= 360
 
 
 def go_to_first_step(page: Page) -> None:

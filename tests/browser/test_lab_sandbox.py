@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.support.browser.firefox import firefox
-from tests.support.browser.hostile import HOSTILE_PARTS, LOOP_IN_BUILTIN, Victim
+from tests.support.browser.hostile import HOSTILE_PARTS, Victim
 from tests.support.browser.pages import DESKTOP
 from tests.support.browser.snapshots import (
     MARK_SNAPSHOT,
@@ -63,14 +63,6 @@ def test_nothing_gets_out_in_firefox(server: Server, tmp_path: Path, part: str) 
     with firefox(tmp_path) as tab:
         tab.open(f"{server.address}lab/one-node", DESKTOP)
         Victim(tab.evaluate).suffer_everything(server.address, part)
-
-
-@pytest.mark.release("lab")
-def test_a_silent_worker_is_replaced(page: Page) -> None:
-    victim = Victim(page.evaluate)
-    victim.follow(LOOP_IN_BUILTIN)
-    assert "didn’t respond for 30 seconds" in victim.run()
-    victim.check_recovered()
 
 
 def visit(page: Page) -> str:

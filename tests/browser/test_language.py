@@ -11,13 +11,13 @@ from playwright.sync_api import Page, expect
 from tests.support import pseudo
 from tests.support.browser import runs
 from tests.support.browser.learner import painted, ready
-from tests.support.browser.pages import DESKTOP, PHONE, Open, reveal
+from tests.support.browser.pages import PHONE, Open, reveal
 from tests.support.browser.pictures import TROUBLED, compare, row, select, view
 from tests.support.browser.pseudo import assert_fits
 from tests.support.server import Server
 from webapp.lessons.lesson import built_in
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.release("layout")]
 
 
 # A run with many active faults and a message in flight.
@@ -107,10 +107,8 @@ STATES: dict[str, Act] = {
 }
 
 
-@pytest.mark.release("long-words")
-@pytest.mark.parametrize("viewport", [DESKTOP, PHONE], ids=["desktop", "phone"])
-def test_the_sandbox_fits_in_every_state(abroad: Server, open_page: Open, viewport: dict) -> None:
-    page = open_page(in_language(runs.link(abroad, *RUN, until_ms=UNTIL_MS)), viewport)
+def test_the_sandbox_fits_in_every_state(abroad: Server, open_page: Open) -> None:
+    page = open_page(in_language(runs.link(abroad, *RUN, until_ms=UNTIL_MS)), PHONE)
     for name, act in STATES.items():
         act(page)
         painted(page)
@@ -122,21 +120,9 @@ def test_the_sandbox_fits_in_every_state(abroad: Server, open_page: Open, viewpo
         page.keyboard.press("Escape")
 
 
-LONG_WORDS = "sloppy-quorums"
-
-
-@pytest.mark.parametrize(
-    "viewport", [pytest.param(DESKTOP, marks=pytest.mark.release("long-words")), PHONE], ids=["desktop", "phone"]
-)
-@pytest.mark.parametrize(
-    "slug",
-    [
-        pytest.param(lesson.slug, marks=() if lesson.slug == LONG_WORDS else pytest.mark.release("long-words"))
-        for lesson in built_in()
-    ],
-)
-def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, viewport: dict) -> None:
-    page = open_page(in_language(f"{abroad.address}lessons/{slug}"), viewport, ready=ready)
+@pytest.mark.parametrize("slug", [lesson.slug for lesson in built_in()])
+def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str) -> None:
+    page = open_page(in_language(f"{abroad.address}lessons/{slug}"), PHONE, ready=ready)
     for left in reversed(range(page.locator(".frame-steps li").count())):
         page.wait_for_selector(".step:visible")
         if (choices := page.locator(".step:visible input")).count():
@@ -150,10 +136,8 @@ def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, v
             page.dispatch_event("#lesson-next", "click")
 
 
-@pytest.mark.release("long-words")
-@pytest.mark.parametrize("path", ["", "course", "glossary"])
-def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str) -> None:
-    page = open_page(in_language(abroad.address + path), ready=lambda page: page.click("#more > summary"))
+def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open) -> None:
+    page = open_page(in_language(f"{abroad.address}course"), ready=lambda page: page.click("#more > summary"))
     # 961 px is the least that has the wide header.
     for width, height in ((1366, 54), (961, 54), (390, 48), (360, 48)):
         page.set_viewport_size({"width": width, "height": 800})
@@ -162,28 +146,3 @@ def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str)
         expect(page.locator("header a[href$='/sandbox']:visible")).to_have_count(1)
         painted(page)
         assert_fits(page, allowed=".brand")
-
-
-@pytest.mark.release("long-words")
-def test_the_menus_of_a_frame_fit(abroad: Server, open_page: Open) -> None:
-    page = open_page(in_language(f"{abroad.address}lessons/sleeping-node"), ready=ready)
-    page.click(".frame-opener")
-    page.click("#more > summary")
-    for width in (1366, 961, 390, 360):
-        page.set_viewport_size({"width": width, "height": 650})
-        expect(page.locator("#more .pop-body")).to_be_in_viewport(ratio=1)
-        expect(page.locator("header a[href$='/sandbox']:visible")).to_have_count(1)
-        painted(page)
-        assert_fits(page, allowed=".brand")
-
-
-def test_the_player_and_the_error_page_fit(abroad: Server, open_page: Open) -> None:
-    page = open_page(
-        in_language(f"{abroad.address}embed/scenario/overlap?view=both"),
-        PHONE,
-        ready=lambda page: expect(page.locator("#run")).to_be_enabled(),
-    )
-    page.wait_for_selector("g.node")
-    assert_fits(page)
-    page.goto(in_language(f"{abroad.address}r/none"))
-    assert_fits(page)

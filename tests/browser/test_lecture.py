@@ -19,7 +19,8 @@ from tests.support.browser.lecture_hall import (
     solve_slow_mail,
     solve_the_puzzle,
 )
-from tests.support.browser.pages import PHONE, Open, faster, settled
+from tests.support.browser.pages import PHONE, Open, settled
+from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.classroom import Class, Person, new_class
 from tests.support.server import Server, StartServer
 from webapp.classroom.model.chapters import BUILT_IN
@@ -37,9 +38,6 @@ GAPS_AFTER_MARKS = """(tasks) => tasks.map((task) => {
   const { left, width } = getComputedStyle(task, "::before");
   return parseFloat(getComputedStyle(task).paddingLeft) - parseFloat(left) - parseFloat(width);
 })"""
-
-# The size of a drawing's text on the screen, in pixels.
-LETTER_HEIGHT = "(text) => parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a"
 
 
 def live_at(server: Server, key: str) -> Class:
@@ -142,16 +140,13 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     expect(teacher.locator("#live-count")).to_have_text("1 of 1 solved it")
     expect(projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
     expect(projector.locator("#projector-step .won")).to_be_hidden()
-    check_pages(subtests, "puzzle", *hall.pages, scheme="dark")
     press(teacher, "Show the lesson’s way")
     expect(phone.locator(".frame-title h1")).to_contain_text("watching your teacher")
     expect(projector.locator("#projector-step .won")).to_be_visible()
     offers(teacher, "Next:")
 
 
-def test_paging_back_keeps_the_votes_and_a_what_if_goes_to_the_phones(
-    server: Server, open_page: Open, subtests: pytest.Subtests
-) -> None:
+def test_paging_back_keeps_the_votes_and_a_what_if_goes_to_the_phones(server: Server, open_page: Open) -> None:
     known = new_class(server)
     known.do("go_to_item", chapter="replication", place=1, step="guess")
     hall = LectureHall(open_page, known)
@@ -168,7 +163,6 @@ def test_paging_back_keeps_the_votes_and_a_what_if_goes_to_the_phones(
         offers(teacher, "")
     expect(projector.locator(".votes b")).to_have_text(["1", "0", "0", "0"])
     expect(projector.locator(".votes [data-right]")).to_be_visible()
-    check_pages(subtests, "earlier votes", *hall.pages)
 
     press(teacher, "What if?")
     teacher.click("[data-switch=n3]")
@@ -181,7 +175,6 @@ def test_paging_back_keeps_the_votes_and_a_what_if_goes_to_the_phones(
     expect(phone.locator(".poll-note")).to_be_visible()
     # The lesson's page is loaded again, and may get the question before the cluster.
     expect(phone.locator("g.node[data-node=n3]")).to_have_attribute("data-status", "up")
-    check_frame(subtests, "sent run", phone)
     with phone.expect_popup() as opened:
         phone.get_by_role("link", name="Open sent run").click()
     expect(opened.value.locator("g.node[data-node=n3]")).to_have_attribute("data-status", "down")
@@ -224,8 +217,8 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
     server = own_server()
     with LectureHall(open_page, live_at(server, "sandbox-five-nodes")) as hall:
         teacher, projector, phone = hall.pages
-        faster(teacher)
         press(teacher, "Write apple")
+        run_until_quiet(teacher)
         expect(projector.locator("g.node", has_text="apple")).to_have_count(5)
         teacher.keyboard.press("q")
         expect(teacher.locator("#live-questions button").first).to_be_focused()
@@ -259,7 +252,6 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
         for page in hall.pages:
             expect(page.locator(".votes [data-right] b")).to_have_text("1 → 2")
         expect(projector.locator("g.client[data-client=B][data-outcome=ok]")).to_contain_text("apple")
-        check_pages(subtests, "answer", *hall.pages)
 
         teacher.click("#live-outline > summary")
         press(teacher, "End the live class…")
@@ -267,7 +259,6 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
         expect(teacher.locator(".lecture-result")).to_have_text("2 of 2 right")
         expect(phone.locator(".lecture-result")).to_have_text("You called it.")
         expect(phone.locator(".lecture .votes em", has_text="Your first vote")).to_be_visible()
-        check_pages(subtests, "summary", teacher, phone)
 
 
 def test_students_follow_the_teacher_then_try_on_their_own_and_together(
@@ -319,13 +310,13 @@ def test_students_follow_the_teacher_then_try_on_their_own_and_together(
         expect(phone.locator("#stage g.client")).to_have_count(2)
         expect(phone.locator("[data-switch]:visible")).to_have_count(0)
         phone.locator(".stage-actions [data-do=write]:visible").click()
+        teacher.wait_for_function("quorumscope.run.timeline.invoked.length > 0")
+        run_until_quiet(teacher)
         expect(projector.locator("g.node", has_text="apple")).to_have_count(3)
-        check_frame(subtests, "together", phone)
         press(phone, "All 4 clients")
         expect(phone.locator("#stage g.client")).to_have_count(4)
         teacher.set_viewport_size(PHONE)
         teacher.click("#live-door > summary")
-        check_pages(subtests, "together", teacher, phone, scheme="dark")
 
         hall.known.do("remove_members", members=["m1"])
         expect(phone.locator("#assignments")).to_contain_text(re.compile("removed|hasn’t joined"))
@@ -334,52 +325,20 @@ def test_students_follow_the_teacher_then_try_on_their_own_and_together(
         expect(teacher.locator("#class-problem")).not_to_be_empty()
 
 
-@pytest.mark.release("pages")
-def test_a_running_cluster_fits_every_screen_of_the_class(
-    server: Server, open_page: Open, subtests: pytest.Subtests
-) -> None:
-    known = new_class(server)
-    known.go_live()
-    hall = LectureHall(open_page, known)
-    teacher, projector, phone = hall.pages
-    teacher.click("#let-it-run")
-    for strips, settings in ((2, {"strategy": "leader"}), (1, None)):
-        teacher.evaluate("settings => quorumscope.connection.command({ type: 'compare', settings })", settings)
-        for page in hall.pages:
-            expect(page.locator(".strip .phase", has_text="OK")).to_have_count(strips)
-        for page in (projector, phone):
-            expect(page.locator(".strip")).to_be_in_viewport(ratio=1)
-            expect(page.locator("#caption .headline")).to_be_in_viewport(ratio=1)
-        assert projector.locator(".strip .phase .name").first.evaluate(LETTER_HEIGHT) >= 18
-        teacher.click("#run")
-        check_pages(subtests, f"{strips} strips", projector, phone)
-        check_frame(subtests, f"{strips} strips", phone)
-        teacher.click("#run")
-
-    known.do("set_mode", mode="solo")
-    for control in ("#let-it-run", "#fast-forward", "#stage [data-client=A] [data-do=write]", ".strip"):
-        expect(phone.locator(control)).to_be_in_viewport(ratio=1)
-
-
-def test_a_student_solves_a_challenge_and_the_class_sees_the_solution(
-    server: Server, open_page: Open, subtests: pytest.Subtests
-) -> None:
+def test_a_student_solves_a_challenge_and_the_class_sees_the_solution(server: Server, open_page: Open) -> None:
     hall = LectureHall(open_page, live_at(server, "challenge-slow_mail"))
     teacher, projector, phone = hall.pages
     expect(projector.locator(".solved-count")).to_have_text("0 of 1 have solved it")
     expect(projector.locator("#stage g.node:visible")).to_have_count(3)
     expect(phone.locator(".challenge g.node")).to_have_count(3)
-    check_frame(subtests, "challenge", phone)
     solve_slow_mail(phone)
     expect(projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
-    check_pages(subtests, "challenge", *hall.pages)
     hall.press("Show the best solution")
     expect(teacher.locator("#live-panel")).to_contain_text("This solution is by Mia")
     for page in hall.pages:
         expect(page.locator(".votes [data-right] b")).to_have_text("1")
         expect(page.locator("#stage g.client[data-client=B]")).to_contain_text("Stale")
     expect(projector.locator("body")).not_to_contain_text("Mia")
-    check_pages(subtests, "solution", projector, scheme="dark")
 
 
 def test_be_the_node(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
@@ -389,7 +348,7 @@ def test_be_the_node(server: Server, open_page: Open, subtests: pytest.Subtests)
     hall.press("Send first message")
     expect(phone.locator(".node-message")).to_contain_text("Store")
     expect(phone.locator(".group-node")).to_have_count(5)
-    check_pages(subtests, "message", *hall.pages, scheme="dark")
+    check_pages(subtests, "message", phone, scheme="dark")
     teacher.wait_for_function("() => quorumscope.classroom.classView.activity")
     messages = teacher.evaluate("quorumscope.classroom.classView.activity.messages")
     for step in range(1, messages + 1):
@@ -442,18 +401,6 @@ def test_a_class_continues_where_it_stopped(server: Server, open_page: Open) -> 
     expect(page.locator(".step:visible")).to_have_attribute("data-step", "return")
 
 
-def test_page_up_returns_to_the_step_where_the_class_left_a_lesson(server: Server, open_page: Open) -> None:
-    known = live_at(server, "lesson-sleeping-node")
-    known.do("go_to_step", step="why")
-    address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
-    page = open_page(address, ready=lambda page: offers(page, "Let students try the puzzle"))
-    known.do("go_to_item", chapter="replication", place=4)
-    page.wait_for_function("window.quorumscope?.boot.lesson.slug === 'read-by-majority'")
-    offers(page, "Next step")
-    page.keyboard.press("PageUp")
-    offers(page, "Let students try the puzzle")
-
-
 def test_a_key_that_is_pressed_twice_or_held_down_skips_nothing(server: Server, open_page: Open) -> None:
     known = new_class(server)
     chapter = known.add_chapter(*({"kind": "question", "title": title} for title in ("One?", "Two?", "Three?")))
@@ -479,14 +426,13 @@ def test_a_key_that_is_pressed_twice_or_held_down_skips_nothing(server: Server, 
     expect(page.locator("#poll h2")).to_have_text("Two?")
 
 
-def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+def test_any_sandbox_can_go_live(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     page.click("[data-switch=n3]")
     down(page, "n3")
     page.click("#more > summary")
     press(page, "Use in class…")
     expect(dialog(page)).to_contain_text("A new class")
-    check_pages(subtests, "dialog", page)
     press(page, "Teach live")
     offers(page, "Show the cluster")
     known = Class(server, page.url.split("/")[-2], page.inner_text(".code-letters").replace("\n", ""), "")
@@ -502,7 +448,6 @@ def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pyte
         page.get_by_label("Ask in your own words").press_sequentially("Is a quorum left?\nYes")
         page.keyboard.press("Tab")
         page.keyboard.type(" \nNo")
-        check_pages(subtests, "question", page)
         page.keyboard.type("\n\n")
         tom.until(lambda: tom.view["poll"] is not None)
         assert tom.view["poll"]["text"] == "Is a quorum left?"

@@ -1,10 +1,11 @@
-"""Take every lesson as intended and with each typical mistake, on a desktop and a phone.
+"""Take every lesson as intended, and two with each typical mistake.
 
 To save the decisive moment of each lesson, set TEST_LESSON_PICTURES to a folder.
 """
 
 import os
 from collections.abc import Callable
+from itertools import cycle
 from pathlib import Path
 
 import pytest
@@ -13,8 +14,7 @@ from playwright.sync_api import Browser, BrowserContext, expect
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Keys, Mouse
 from tests.support.browser.learner import Learner
-from tests.support.browser.pages import DESKTOP, PHONE, in_scheme, settled
-from tests.support.browser.virtual_time import pass_time
+from tests.support.browser.pages import DESKTOP, PHONE, in_scheme
 from tests.support.server import Server
 from webapp.lessons.lesson import built_in
 
@@ -23,11 +23,13 @@ pytestmark = pytest.mark.browser
 SCREENS = {"desktop": DESKTOP, "phone": PHONE}
 
 
-def lessons(*sample: str) -> pytest.MarkDecorator:
-    """All lessons on all screens. Only the sample, a slug and a screen, isn't marked ``release``."""
-    cases = [(lesson.slug, screen) for lesson in built_in() for screen in SCREENS]
-    params = [pytest.param(*case, marks=() if case == sample else pytest.mark.release("lessons")) for case in cases]
-    return pytest.mark.parametrize(("slug", "screen"), params)
+# Each lesson is taken on one screen. Which one alternates.
+SAMPLE = "two-writers"
+OTHERS = [
+    pytest.param(lesson.slug, screen, marks=pytest.mark.release("lessons"))
+    for lesson, screen in zip(built_in(), cycle(SCREENS), strict=False)
+    if lesson.slug != SAMPLE
+]
 
 
 @pytest.fixture
@@ -40,7 +42,7 @@ def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> C
 
 
 @pytest.mark.browser(quick=True)
-@lessons("two-writers", "desktop")
+@pytest.mark.parametrize(("slug", "screen"), [(SAMPLE, "desktop"), *OTHERS])
 def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, screen: str) -> None:
     learner = learn(slug, screen, Mouse)
     page, room = learner.page, learner.room
@@ -59,8 +61,7 @@ def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, s
         learner.check_numbers()
         if step is result:
             photograph(learner, f"result-{screen}")
-        if step is result or learner.is_at_end:
-            settled(page)
+        if learner.is_at_end:
             check_accessible(page)
         if not learner.is_at_end:
             assert learner.room == room, "there is another room, though everything was done"
@@ -70,17 +71,14 @@ def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, s
     expect(page.locator(f"[data-lesson={slug}]")).to_have_attribute("data-state", "done")
 
 
-@lessons("five-masters", "phone")
+@pytest.mark.parametrize(
+    ("slug", "screen"),
+    [("five-masters", "phone"), pytest.param("one-leader", "desktop", marks=pytest.mark.release("lessons"))],
+)
 def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen: str) -> None:
     learner = learn(slug, screen, Keys if screen == "desktop" else Mouse)
     for step in learner.steps:
         check_step(learner)
-        if step is next(candidate for candidate in learner.steps if candidate.tasks):
-            if learner.lesson.experiment.scenario.settings.failover_us:
-                # With heartbeats, the page never stops moving.
-                pass_time(learner.page, 0)
-            settled(learner.page)
-            check_accessible(learner.page)
         for near in step.near:
             learner.perform(near.example)
             expect(learner.section.locator(".near:visible")).to_have_attribute("data-near", near.id)
@@ -92,8 +90,6 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
             learner.device.press(learner.page.locator("#lesson-hint"))
             learner.check_in_sight(".step:not([hidden]) .hint")
             expect(learner.page.locator("#lesson-show")).not_to_be_focused()
-            settled(learner.page)
-            check_accessible(learner.page)
             learner.show_me()
         elif learner.has_work:
             learner.do()

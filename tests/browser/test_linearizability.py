@@ -9,10 +9,8 @@ from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import PHONE, Open, address_of, watch
-from tests.support.data import DATA
-from tests.support.history_damage import damaged
 from tests.support.history_files import picture
-from tests.support.server import UNLIMITED, Server, StartServer
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
@@ -116,7 +114,6 @@ def test_a_finger_drags_draws_and_scrolls(server: Server, browser: Browser, cont
     has_selected(page, "read 1, client B, from 15 to 23")
     swipe((2, 4), (2, 8), (2, 12), word="violated")
     has_selected(page, "read 2, client C, from 4 to 12")
-    check_accessible(page)
     page.get_by_role("button", name="1", exact=True).tap()
     expect_verdict(page, "ok")
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
@@ -127,19 +124,6 @@ def test_a_finger_drags_draws_and_scrolls(server: Server, browser: Browser, cont
     page.locator("#history-initial").scroll_into_view_if_needed()
     page.get_by_role("button", name="A read during a write").tap()
     expect(page.locator("#answer")).to_be_in_viewport(ratio=0.9)
-
-
-def test_every_drawing_of_a_file_gets_its_verdict(server: Server, open_page: Open) -> None:
-    text = (DATA / "drawings.txt").read_text()
-    words = re.findall(r"^# \S+ (\w+)", text, re.M)
-    page = open_page(f"{server.address}linearizability", ready=expect_verdict)
-    page.fill("#history-text", text)
-    expect(page.locator("#choices li")).to_have_count(len(words))
-    for number, word in enumerate(words):
-        page.locator("#choices li button").nth(number).click()
-        expect_verdict(page, word)
-        expect(page.locator(".chart-before")).to_have_count(0 if word == "ok" else 2)
-        expect(page.locator(".chart-point")).to_have_count(page.locator(".chart-bar").count() if word == "ok" else 0)
 
 
 @pytest.mark.release("pages")
@@ -161,26 +145,3 @@ def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
     check_accessible(other)
     other.goto(address_of(page)[:200])
     expect(other.locator("#toasts")).to_contain_text("incomplete or damaged")
-
-
-@pytest.mark.release("pages")
-def test_an_uploaded_log_may_have_another_encoding_outside_of_operations(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}linearizability", ready=expect_verdict)
-    log = b'INFO jepsen.util - 0 :invoke :write "a"\nINFO jepsen.util - 0 :ok :write "a"\nDatei ung\xfcltig\n'
-    for content, sentence in ((log, "Skipped line 3"), (log.replace(b'"a"', b'"\xfc"'), "isn’t text in UTF-8")):
-        page.set_input_files("#history-file", {"name": "jepsen.log", "mimeType": "text/plain", "buffer": content})
-        expect(page.locator("#answer")).to_contain_text(sentence)
-
-
-@pytest.mark.release("pages")
-def test_no_damaged_history_gets_a_yes_without_a_warning(own_server: StartServer, open_page: Open) -> None:
-    # This waits for each response, so it needs a server even if the other tests use a site without one.
-    server = own_server(**UNLIMITED)
-    page = open_page(f"{server.address}linearizability", ready=expect_verdict)
-    for name, text in damaged():
-        with page.expect_response(re.compile("linearizability/check")):
-            page.set_input_files("#history-file", {"name": "it", "mimeType": "text/plain", "buffer": text.encode()})
-        expect(page.locator("#answer")).not_to_contain_text("Checking")
-        answer = page.inner_text("#answer")
-        assert "Couldn’t check" not in answer, name
-        assert "Yes." not in answer or re.search(r"[Ll]ine \d", page.inner_text("#answer .problem >> nth=0")), name

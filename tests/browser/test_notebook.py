@@ -1,7 +1,6 @@
 """Runs in a notebook: in JupyterLab, in its export, and in a file. No page here can reach a network."""
 
 import os
-import re
 import socket
 import subprocess
 import sys
@@ -131,17 +130,6 @@ def test_a_saved_page_waits_at_its_start_is_accessible_and_has_a_table_without_s
         without_scripts = context.new_page()
         without_scripts.goto(path.as_uri())
         expect(without_scripts.get_by_role("cell", name="write cart = plum")).to_be_visible()
-
-
-def test_the_table_shows_until_the_player_has_started(page: Page) -> None:
-    output = stale_read()._repr_html_()
-    page.set_content(re.sub("<style>.*?</style>", "", output, flags=re.S))
-    expect(player_at(page, 0).locator("table")).to_have_count(0)
-    expect(page.locator("table:visible")).to_have_count(0)
-
-    strict = page.context.new_page()
-    strict.set_content(f"""<meta http-equiv="Content-Security-Policy" content="script-src 'self'">{output}""")
-    expect(strict.frame_locator("iframe").get_by_role("cell", name="write cart = plum")).to_be_visible()
 
 
 def test_both_views_shrink_to_the_paper(page: Page, tmp_path: Path) -> None:

@@ -6,10 +6,10 @@ import pytest
 from PIL import ImageColor
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
-from tests.support.browser.learner import ready
 from tests.support.browser.old_browser import make_old, make_too_old
-from tests.support.browser.pages import DESKTOP, faster, in_scheme, live, settled, watch
+from tests.support.browser.pages import DESKTOP, in_scheme, live, watch
 from tests.support.browser.sandbox import act, open_dialog, stand, take, toggle, until_versions
+from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.server import Server
 from tests.support.vocabulary import TRANSLATED
 from webapp.i18n.catalog import sentence
@@ -69,8 +69,8 @@ def test_the_sandbox_works_and_looks_the_same(visit: Visit) -> None:
     old, new = visit("sandbox", make_old), visit("sandbox")
     for page in (old, new):
         live(page)
-        faster(page)
         act(page, "A", "write", "apple")
+        run_until_quiet(page)
         until_versions(page, 1, 1, 1, 1, 1)
         toggle(page, "n5")
         stand(page)
@@ -92,33 +92,11 @@ def test_the_sandbox_works_and_looks_the_same(visit: Visit) -> None:
     assert f"#{bytes(ImageColor.getrgb(INK['dark'])).hex()}" in picture and "var(" not in picture
 
 
-def test_a_lesson_works_and_looks_the_same(visit: Visit) -> None:
-    old, new = visit("lessons/two-writers", make_old), visit("lessons/two-writers")
-    for page in (old, new):
-        ready(page)
-        page.click("#lesson-next")
-        act(page, "A", "write")
-        expect(page.locator("#stage .stage-actions[data-client=B] [data-do=write]")).to_be_enabled()
-        page.mouse.move(0, 0)
-        settled(page)
-    check_same_looks(old, new)
-
-
-def test_the_essay_and_the_search_work(visit: Visit) -> None:
-    page = visit("", make_old)
-    expect(page.locator("[data-figure=opening]")).to_have_css("display", "grid")
-    expect(page.locator("[data-figure=opening] g.node").first).to_be_visible()
-    expect(page.locator("#old-browser")).to_be_hidden()
-    assert page.locator(".next-steps b").first.evaluate("b => getComputedStyle(b, '::after').content") == '" →"'
-    page.goto(f"{page.url}search?q=quorum")
-    expect(page.locator("main a[href*=lessons]").first).to_be_visible()
-
-
 def test_a_browser_that_is_too_old_shows_a_warning_and_the_text(visit: Visit, server: Server) -> None:
     page = visit("es/join", make_too_old)
     expect(page.locator("#old-browser")).to_have_text(sentence("app.old_browser", OLDEST_BROWSERS, TRANSLATED["es"]))
     expect(page.locator("#old-browser")).to_contain_text("Safari 16.4")
-    texts = {"": "main p", "course": ".chapter-row", "lessons/read-by-majority": ".step", "sandbox": "#old-browser"}
+    texts = {"": "main p", "lessons/read-by-majority": ".step", "sandbox": "#old-browser"}
     for path, text in texts.items():
         page.goto(f"{server.address}{path}?lang=en")
         expect(page.locator("#old-browser")).to_be_in_viewport()

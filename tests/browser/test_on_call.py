@@ -17,7 +17,8 @@ pytestmark = pytest.mark.browser
 SETTINGS = UNLIMITED
 
 
-@pytest.mark.parametrize("learner", [Tapper, pytest.param(Typist, marks=pytest.mark.release("keyboard"))])
+@pytest.mark.release("keyboard")
+@pytest.mark.parametrize("learner", [Tapper, Typist])
 def test_one_kind_of_input_is_enough(
     server: Server, browser: Browser, contexts: list[BrowserContext], learner: type[OnCall]
 ) -> None:

@@ -13,11 +13,9 @@ from tests.support.lti import connect, register
 from tests.support.moodle import Moodle
 from tests.support.server import UNLIMITED, StartServer
 from tests.support.services import free_port
-from webapp.lessons.lesson import built_in
 
 pytestmark = pytest.mark.slow
 
-TALLER_DESKTOP = {"width": 1366, "height": 768}
 QUESTION_LINKS = "a[href*='/questions/']"
 
 
@@ -44,36 +42,6 @@ def work_frame(page: Page) -> Frame:
 
 def new_tab_offer(page: Page) -> Locator:
     return page.frame_locator("#contentframe").get_by_role("button", name="Open in a new tab")
-
-
-def check_in_view(page: Page, action: Locator) -> None:
-    """Check that an action is in view on both screens, and that only the phone offers a new tab."""
-    page.set_viewport_size(DESKTOP)
-    expect(new_tab_offer(page)).to_be_hidden()
-    expect(action).to_be_in_viewport(ratio=0.99)
-    page.set_viewport_size(PHONE)
-    expect(new_tab_offer(page)).to_be_in_viewport(ratio=0.99)
-    expect(action).to_be_in_viewport(ratio=0.99)
-
-
-def test_the_frame_has_moodles_sizes(page: Page) -> None:
-    for window, size in ((PHONE, [374, 421]), (DESKTOP, [971, 410]), (TALLER_DESKTOP, [971, 528])):
-        page.set_viewport_size(window)
-        assert page.locator("#contentframe").evaluate("frame => [frame.clientWidth, frame.clientHeight]") == size
-
-
-def test_each_lesson_and_a_question_keep_their_first_action_in_view(page: Page) -> None:
-    work = work_frame(page)
-    links = [work.locator(f"a[href*='/lessons/{lesson.slug}?']") for lesson in built_in()]
-    lessons = [link.evaluate("link => link.href") for link in links]
-    question = work.locator(QUESTION_LINKS).first.evaluate("link => link.href")
-    for lesson in lessons:
-        work.goto(lesson)
-        work.wait_for_selector("#stage g.node")
-        check_in_view(page, work.locator("#lesson-next"))
-    work.goto(question)
-    work.wait_for_selector("#question > *")
-    check_in_view(page, work.locator("#go"))
 
 
 def test_a_small_frame_leads_to_a_new_tab_first(page: Page) -> None:

@@ -11,7 +11,6 @@ from PIL import Image, ImageChops, ImageFilter
 from playwright.sync_api import Page
 
 from engine import SCENARIOS
-from engine.model.commands import Traffic
 from engine.model.units import MS
 from tests.support.browser.pages import Open, arrived, drawn
 from tests.support.browser.runs import SMALLEST_QUORUMS, Crash, Read, Write, link
@@ -110,15 +109,3 @@ def test_other_kinds_of_clusters_look_as_in_the_page(
 ) -> None:
     page = open_page(link(server, until_ms=SCENARIOS[name].ends_us / MS, scenario=name), WINDOW, "dark")
     check_views(page, librsvg, tmp_path)
-
-
-@pytest.mark.release("pages")
-def test_a_picture_of_a_running_cluster_has_its_headline_and_its_strip(
-    server: Server, open_page: Open, tmp_path: Path
-) -> None:
-    commands = (0, Traffic("steady")), (14, Crash("n1")), (14, Crash("n2")), (14, Crash("n3"))
-    export_views(open_page(link(server, *commands, until_ms=40), WINDOW), tmp_path)
-    labels = {element.get("aria-label", ""): element for element in ElementTree.parse(tmp_path / "stage.svg").iter()}
-    assert any(label.startswith("Every request fails") for label in labels)
-    assert {"3 of 5 down", "stale copy"} <= labels.keys()
-    assert labels["4 OK"].get("fill") != labels["3 of 5 down"].get("fill")

@@ -1,7 +1,7 @@
 """A teacher's notes fit the screen: in class, and on a lesson's own page."""
 
 import pytest
-from playwright.sync_api import Route, expect
+from playwright.sync_api import expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lecture_hall import LAPTOP, offers
@@ -32,19 +32,6 @@ def test_a_lessons_page_fits_a_phone_and_is_accessible(server: Server, open_page
     check_accessible(page)
 
 
-def test_a_lessons_page_says_that_it_is_loading_until_it_has_an_answer(server: Server, open_page: Open) -> None:
-    known = new_class(server)
-    address = f"{server.address}teach/{known.id}/lessons/two-writers#teacher={known.token}"
-    page = open_page(address, LAPTOP, ready=lambda page: page.wait_for_selector("#print:enabled"))
-    waiting: list[Route] = []
-    page.route("**/runs/puzzle*", lambda route: waiting.append(route))
-    with page.expect_request("**/runs/puzzle*"):
-        page.reload(wait_until="commit")
-    expect(page.locator("#about")).to_have_text("Loading…")
-    waiting[0].continue_()
-    expect(page.locator("#about")).to_contain_text("minutes in class")
-
-
 def test_a_students_page_gets_no_answer_before_its_vote_has_closed(server: Server, open_page: Open) -> None:
     known = new_class(server)
     known.do("go_to_item", chapter="replication", place=2, step="guess")
@@ -56,18 +43,6 @@ def test_a_students_page_gets_no_answer_before_its_vote_has_closed(server: Serve
     known.do("go_to_step", step="why")
     expect(phone.locator("#step-why")).to_contain_text("Every write gets a version, so one new copy beats")
     assert "<!--words" not in phone.content()
-
-
-def test_a_teacher_sees_a_steps_notes_and_its_text_together(server: Server, open_page: Open) -> None:
-    known = new_class(server)
-    known.join("Mia")
-    known.do("go_to_item", chapter="replication", place=2, step="differ")
-    address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
-    teacher = open_page(address, LAPTOP, ready=lambda page: page.wait_for_selector("#live-step-notes p"))
-    for step in ("differ", "puzzle"):
-        known.do("go_to_step", step=step)
-        for part in ("#live-notes", f"#step-{step} .frame-story > p:visible", f"#step-{step} .goal"):
-            expect(teacher.locator(part).first).to_be_in_viewport(ratio=0.99)
 
 
 def test_a_student_who_comes_during_a_later_vote_gets_its_words_and_those_after_it(

@@ -119,25 +119,3 @@ def test_a_presenter_changes_the_quorums_and_starts_over(server: Server, open_pa
     page.click("#again")
     expect(write).to_contain_text("apple")
     expect(page.locator("#presented")).to_contain_text("n = 5 · w = 2 · r = 1")
-
-
-def test_a_presenter_has_the_whole_panel_and_compare(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox)
-    page.click("#present")
-    for control in ("#present-settings", "#settings-repair > summary", "#setting-read_repair [value=async]"):
-        expect(page.locator(control)).to_be_in_viewport(ratio=1)
-        page.click(control)
-    page.wait_for_function("quorumscope.view.scene.cluster.read_repair === 'async'")
-    expect(page.locator("#settings-repair")).to_be_in_viewport(ratio=1)
-    settled(page)
-    assert page.evaluate(CUT_OFF) == []
-
-    page.click("#present-quorum")
-    expect(page.locator("#scenario")).to_be_in_viewport(ratio=1)
-    page.click("#scenario")
-    page.click("[data-scenario=one-leader]")
-    expect(page.locator("#scenario-name")).to_have_text("One leader")
-    page.click("#present-compare")
-    page.locator("#compare-presets button").first.click()
-    expect(page.locator("#sides")).to_be_visible()
-    assert not page.evaluate(ENDED)

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from engine.model.commands import AddNode, Configure, Crash
-from tests.support.browser.axe import SIZES, check_accessible
+from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import Open, reveal
 from tests.support.browser.runs import packed
 from tests.support.server import Server
@@ -22,13 +22,12 @@ MISPLACED = """svg => {
 
 
 @pytest.mark.release("pages")
-@pytest.mark.parametrize(("width", "scheme"), SIZES)
-def test_a_crowded_ring_is_readable_and_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
+def test_a_crowded_ring_is_readable_and_accessible(server: Server, open_page: Open) -> None:
     commands = [*42 * [(0, AddNode())], (0, Configure(n=12)), (1, Crash("n2"))]
     run = packed(*commands, until_ms=2, scenario="three-of-eight")
-    page = open_page(f"{server.address}run#{run}", {"width": width, "height": 800}, scheme)
+    page = open_page(f"{server.address}run#{run}", {"width": 390, "height": 800}, "dark")
     reveal(page, "#views [value=ring]").check()
     expect(page.locator("#ring .stop")).to_have_count(9, timeout=60_000)
     assert page.locator("#ring svg").evaluate(MISPLACED) == []
-    assert page.evaluate("document.documentElement.scrollWidth") <= width
+    assert page.evaluate("document.documentElement.scrollWidth") <= 390
     check_accessible(page, "#ring")

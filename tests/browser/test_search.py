@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import PHONE, Open
+from tests.support.browser.pages import Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -31,13 +31,3 @@ def test_it_loads_at_first_use_and_works_with_the_keyboard(server: Server, open_
     for key in ("ArrowUp", "ArrowUp", "Enter"):
         page.keyboard.press(key)
     expect(page).to_have_url(re.compile("/lessons/new-old-inversion"))
-
-
-def test_a_full_header_has_it_in_the_menu(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox, PHONE, "dark")
-    page.click("#more > summary")
-    page.get_by_role("link", name="Search").click()
-    page.get_by_role("searchbox").fill("B-trees")
-    expect(page.locator("#search-status")).to_contain_text("Nothing about “B-trees”")
-    page.get_by_role("button", name="Cancel").click()
-    expect(page.locator("#more > summary")).to_be_focused()

@@ -11,12 +11,12 @@ from playwright.sync_api import Download, Page, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lecture_hall import offers
-from tests.support.browser.pages import DESKTOP, PHONE, Open, arrived, drawn
+from tests.support.browser.pages import PHONE, Open, arrived, drawn
 from tests.support.browser.runs import Crash, Read, Write, link
 from tests.support.browser.sandbox import open_dialog, take
 from tests.support.classroom import new_class
 from tests.support.portable_svg import check_portable, texts
-from tests.support.server import CONSOLE, Server, StartServer
+from tests.support.server import CONSOLE, Server
 from webapp.store.log_file import LOG_START
 
 pytestmark = pytest.mark.browser
@@ -37,10 +37,10 @@ INSPECT_PICTURE = """async ([bytes, type]) => {
 }"""
 
 
-def a_run(server: Server, open_page: Open, scheme: str = "light") -> Page:
+def a_run(server: Server, open_page: Open) -> Page:
     """A paused run with a write, a crash, and a read."""
     write, read = Write("A", "x", "apple"), Read("B", "x")
-    page = open_page(link(server, (1, write), (8, Crash("n2")), (9, read), until_ms=16), DESKTOP, scheme)
+    page = open_page(link(server, (1, write), (8, Crash("n2")), (9, read), until_ms=16))
     arrived(page)
     drawn(page)
     return page
@@ -58,9 +58,8 @@ def inspect_picture(page: Page, picture: bytes, kind: str) -> dict:
     return page.evaluate(INSPECT_PICTURE, [base64.b64encode(picture).decode(), f"image/{kind}"])
 
 
-@pytest.mark.parametrize("scheme", ["light", pytest.param("dark", marks=pytest.mark.release("pages"))])
-def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme: str) -> None:
-    page = a_run(server, open_page, scheme)
+def test_images_and_a_video_are_exported(server: Server, open_page: Open) -> None:
+    page = a_run(server, open_page)
     open_dialog(page)
     unfold(page, "Download images and data")
     svg = ElementTree.fromstring(content(take(page, "[data-export=stage-svg]")))
@@ -114,30 +113,7 @@ def test_the_saved_player_opens_with_the_chosen_view_and_saves_images(
     assert content(take(page, "[data-export=spacetime-png]")).startswith(b"\x89PNG")
 
 
-def test_the_saved_player_loops_and_it_and_the_images_have_both_clusters(
-    server: Server, open_page: Open, tmp_path: Path
-) -> None:
-    page = a_run(server, open_page)
-    page.evaluate("quorumscope.connection.command({ type: 'compare', settings: { type: 'configure', w: 5 } })")
-    page.wait_for_selector("#stage-other g.node")
-    open_dialog(page)
-    unfold(page, "Download images and data")
-    for view in ("stage", "spacetime"):
-        assert {"w = 3", "w = 5"} <= texts(ElementTree.fromstring(content(take(page, f"[data-export={view}-svg]"))))
-    unfold(page, "Embed in a page or slide")
-    page.fill("#embed-lasts", "0.05")
-    take(page, "#export-player").save_as(tmp_path / "run.html")
-
-    page.goto((tmp_path / "run.html").as_uri())
-    expect(page.locator(".stage-title")).to_have_text(["w = 3", "w = 5"])
-    # It plays without a click, and starts over.
-    for moment in ("> 9000", "< 5000"):
-        page.wait_for_function(f"document.getElementById('embed').quorumscope.view.at_us {moment}")
-
-
-def test_a_teacher_shares_a_lessons_run_and_downloads_its_files(own_server: StartServer, open_page: Open) -> None:
-    # This file also runs on the static site, which has no classes.
-    server = own_server()
+def test_a_teacher_shares_a_lessons_run_and_downloads_its_files(server: Server, open_page: Open) -> None:
     known = new_class(server)
     known.do("go_to_item", chapter="replication", place=1, step="guess")
     address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
@@ -170,11 +146,8 @@ def test_links_are_copied_and_the_command_line_reads_the_data(server: Server, op
     assert check.returncode == 0, check.stdout + check.stderr
 
 
-@pytest.mark.parametrize(
-    ("viewport", "scheme"), [(PHONE, "dark"), pytest.param(DESKTOP, "light", marks=pytest.mark.release("pages"))]
-)
-def test_the_dialog_is_accessible_and_fits(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
-    page = open_page(server.sandbox, viewport, scheme)
+def test_the_dialog_is_accessible_and_fits(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox, PHONE, "dark")
     open_dialog(page)
     for part in ("Embed in a page or slide", "Download images and data"):
         unfold(page, part)

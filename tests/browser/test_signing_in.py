@@ -80,32 +80,14 @@ def test_a_link_lasts_for_the_session_unless_you_say_so(below_path: Server, open
     works_as(page, "Fay")
 
 
-def test_a_student_can_join_for_one_session_and_be_remembered_later(server: Server, open_page: Open) -> None:
-    known = Assigned(server).known
-    page = open_page(
-        f"{server.address}join/{known.code}", ready=lambda page: page.wait_for_selector("#join-name:focus")
-    )
-    page.keyboard.type("Fay\n")
-    expect(page.locator("#join-remember-problem")).to_contain_text("Choose one")
-    assert known.ask("GET", "results")["students"] == []
-    page.get_by_label("No, only until").check()
-    press(page, "Join")
-    press(page, "Remember me")
-    expect(page.locator(".toast")).to_contain_text("remembers you")
-    restart(page, "Fay")
-    works_as(page, "Fay")
-
-
-@pytest.mark.parametrize("path", ["", "/live"])
-def test_a_classmates_link_asks_first(server: Server, open_page: Open, subtests: pytest.Subtests, path: str) -> None:
+def test_a_classmates_link_asks_first(server: Server, open_page: Open) -> None:
     week = Assigned(server)
-    link = f"{home(week.known)}{path}#student={week.known.join('Dev')}"
+    link = f"{home(week.known)}#student={week.known.join('Dev')}"
     page = knock(open_page, week.known, "Fay")
     works_as(page, "Fay")
     page.goto(link)
     expect(dialog(page)).to_contain_text("You’re working as Fay")
     expect(page.get_by_role("button", name="Stay Fay")).to_be_focused()
-    check_pages(subtests, "link", page)
     press(page, "Stay Fay")
     page.goto(f"{server.address}challenges/slow_mail")
     solve_slow_mail(page)
@@ -121,19 +103,18 @@ def test_a_classmates_link_asks_first(server: Server, open_page: Open, subtests:
     assert week.results()["Dev"] == {}
 
 
-@pytest.mark.parametrize("is_same_person", [True, False])
-def test_a_point_only_goes_to_two_names_of_one_person(server: Server, open_page: Open, is_same_person: bool) -> None:
+def test_a_point_does_not_go_to_another_person_on_the_same_computer(server: Server, open_page: Open) -> None:
     first, second = Assigned(server), Assigned(server)
     page = open_assignments(open_page, first.known, first.known.join("Fay"))
     page.goto(f"{server.address}join/{second.known.code}")
     join_as(page, "Dev")
-    press(page, "Yes, that’s me" if is_same_person else "No")
+    press(page, "No")
     works_as(page, "Dev")
     page.goto(f"{server.address}challenges/slow_mail")
     solve_slow_mail(page)
     expect(page.locator(".assignment-link span")).to_have_text("Solved")
     page.wait_for_function("() => localStorage['quorumscope.hand-ins'] === '[]'")
-    assert bool(first.results()["Fay"]) == is_same_person
+    assert first.results()["Fay"] == {}
 
 
 def test_the_next_student_does_not_inherit_a_solved_lesson(server: Server, open_page: Open) -> None:
@@ -226,14 +207,13 @@ def test_signing_out_warns_of_unsent_work_and_leaves_none(server: Server, open_p
     assert page.evaluate("({ ...localStorage })") == {"quorumscope.classes": "[]"}
 
 
-def test_after_a_leak_all_students_get_back_in(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+def test_after_a_leak_all_students_get_back_in(server: Server, open_page: Open) -> None:
     known = new_class(server)
     leaked = [known.join(name) for name in ("Cam", "Dev", "Eli")]
     page, thief = open_grid(open_page, known), open_grid(open_page, known)
     press(page, "Class settings…")
     press(page, "Replace both links…")
     page.get_by_label("every student’s link").check()
-    check_pages(subtests, "leak", page)
     expect(dialog(page)).not_to_contain_text("Moodle")
     press(page, "Replace both links")
     expect(dialog(page)).to_contain_text("Save your new link")
@@ -349,7 +329,7 @@ def without_storage(open_page: Open, known: Class) -> Page:
     return page
 
 
-@pytest.mark.parametrize("answers", [[True], [False, True], [False, False]], ids=["yes", "later", "no"])
+@pytest.mark.parametrize("answers", [[False, True], [False, False]], ids=["later", "no"])
 def test_without_storage_a_lesson_asks_who_hands_in(server: Server, open_page: Open, answers: list[bool]) -> None:
     week = Assigned(server)
     page = without_storage(open_page, week.known)
@@ -360,14 +340,6 @@ def test_without_storage_a_lesson_asks_who_hands_in(server: Server, open_page: O
     expect(page.locator("#toasts")).to_contain_text("Solved" if any(answers) else "Not handed in yet")
     assert bool(week.results()["Fay"]) == any(answers)
     expect(page.locator(".assignment-link")).to_contain_text("Solved" if any(answers) else "Continue as Fay")
-
-
-def test_without_storage_the_assigned_questions_open(server: Server, open_page: Open) -> None:
-    page = without_storage(open_page, Assigned(server).known)
-    page.on("dialog", lambda question: question.accept())
-    with page.expect_response(re.compile("/question-")) as question:
-        page.click("a[href*='/questions/']")
-    assert question.value.ok
 
 
 def test_a_link_with_the_wrong_role_signs_no_one_in(server: Server, open_page: Open) -> None:

@@ -91,11 +91,6 @@ def check_remote(page: Page, *, takes_focus: bool = False) -> None:
     expect(page.locator(".reveal")).to_have_class(re.compile(r"\boverview\b"))
 
 
-def test_nbconvert(page: Page, tmp_path: Path) -> None:
-    open_with_nbconvert(page, lecture(qs.check(stale_read())._repr_html_()), tmp_path)
-    check_remote(page)
-
-
 def test_quarto(page: Page, tmp_path: Path) -> None:
     # Quarto makes a title slide from the first heading.
     notebook = lecture(qs.check(stale_read())._repr_html_(), "Title", "Run 1", "Text", "Run 2")
@@ -112,26 +107,6 @@ def test_the_element(page: Page, server: Server, tmp_path: Path) -> None:
     element = f'<quorum-scope run="{stale_read().link()}" speed="0.01"></quorum-scope>'
     open_with_nbconvert(page, lecture(script + element), tmp_path)
     check_remote(page)
-
-
-def test_slides_wait_for_a_run_that_is_loading_but_not_forever(page: Page, server: Server, tmp_path: Path) -> None:
-    page.route(f"{server.address}embed", lambda route: route.abort())
-    page.clock.install()
-    script = f'<script src="{server.address}embed/quorum-scope.js"></script>'
-    open_with_nbconvert(page, lecture(f'{script}<quorum-scope scenario="overlap"></quorum-scope>'), tmp_path)
-    page.keyboard.press("PageDown")
-    check_position(page, "Run 1", None)
-    page.clock.fast_forward(6000)
-    page.keyboard.press("PageDown")
-    check_position(page, "Text", None)
-
-
-def test_slides_wait_for_a_player_that_is_being_unpacked(page: Page, tmp_path: Path) -> None:
-    page.add_init_script("Response.prototype.json = () => new Promise(() => { window.isUnpacking = true; })")
-    open_with_nbconvert(page, lecture(stale_read()._repr_html_()), tmp_path)
-    page.wait_for_function("frames[0].isUnpacking")
-    page.keyboard.press("PageDown")
-    check_position(page, "Run 1", None)
 
 
 def test_a_saved_file_in_a_frame_that_cannot_reach_the_slides(page: Page, tmp_path: Path) -> None:

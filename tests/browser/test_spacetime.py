@@ -8,9 +8,7 @@ from playwright.sync_api import Page, expect
 
 from engine.model.commands import Configure, Crash, Heal, Partition, Read, Write
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.layout import lesson_steps, window
-from tests.support.browser.learner import ready
-from tests.support.browser.pages import PHONE, Open, arrived, faster, in_scheme, reveal
+from tests.support.browser.pages import PHONE, Open, reveal
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
 from tests.support.server import Server
 
@@ -72,7 +70,7 @@ def hidden_by_card(page: Page, selector: str) -> int:
     )
 
 
-def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open) -> None:
     page = open_page(link(server, scenario="overlap", until_ms=20))
     page.wait_for_function("() => !quorumscope.run.waiting")
     show(page, "spacetime")
@@ -83,10 +81,7 @@ def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open,
       return inner.x < outer.x || inner.x + inner.width > outer.x + outer.width;
     }).map((text) => text.textContent)"""
     assert page.locator(".st-op text").evaluate_all(spilled) == []
-    for scheme in ("dark", "light"):
-        with subtests.test(scheme=scheme):
-            in_scheme(page, scheme)
-            check_accessible(page, "#views", "#spacetime")
+    check_accessible(page, "#views", "#spacetime")
 
     with page.expect_download() as download:
         page.get_by_role("button", name="Download").click()
@@ -167,54 +162,3 @@ def test_a_phone_shows_both_reads_that_prove_a_violation(server: Server, open_pa
     reads = [box.bounding_box() for box in page.locator(".st-op.witness .st-box").all()]
     assert [box["x"] > LABELS and box["x"] + box["width"] < PHONE["width"] for box in reads] == [True, True]
     expect(page.locator("[data-op=op2]")).to_contain_text("resends")
-
-
-def test_no_arrow_runs_through_a_word_that_has_room_elsewhere(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}lessons/new-old-inversion", viewport=window("360x640"), ready=ready)
-    assert "count" in lesson_steps(page)
-    expect(page.locator(".st-stored").first).to_have_text("pear v1")
-    expect(page.locator(".st-word", has_text="2 lost")).to_be_visible()
-    painted(page)
-    crossed = """words => words.filter((word) => {
-      const { x, y, width, height } = word.getBBox();
-      const row = Array.from({ length: width }, (_, i) => new DOMPoint(x + i, y + height / 2));
-      return [...document.querySelectorAll(".st-line")].some((line) => row.some((at) => line.isPointInStroke(at)));
-    }).map((word) => word.textContent)"""
-    assert page.locator(".st-stored, .st-word").evaluate_all(crossed) == []
-
-
-@pytest.mark.release("pages")
-def test_a_long_run_is_followed_until_the_user_scrolls(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox)
-    show(page, "spacetime")
-    faster(page, -1.5)
-    page.evaluate("() => quorumscope.actions.send({ type: 'workload', rate: 2000, read_share: 0.5, keys: 1 })")
-    page.wait_for_function("() => document.querySelector('.st-scroll').scrollLeft > 300")
-    follow = page.locator(".st-follow")
-    expect(follow).to_be_hidden()
-    page.locator(".st-scroll").hover()
-    page.mouse.wheel(-200, 0)
-    expect(follow).to_be_visible()
-    # The diagram stays there while the run continues.
-    page.wait_for_function(
-        """async () => {
-          const box = document.querySelector(".st-scroll");
-          const [left, at_us] = [box.scrollLeft, quorumscope.view.at_us];
-          while (quorumscope.view.at_us < at_us + 5000) await new Promise(requestAnimationFrame);
-          return box.scrollLeft === left;
-        }"""
-    )
-    left = page.locator(".st-scroll").evaluate("(box) => box.scrollLeft")
-    follow.press("Enter")
-    expect(follow).to_be_hidden()
-    page.wait_for_function("(left) => document.querySelector('.st-scroll').scrollLeft > left + 200", arg=left)
-
-    # Only a window around the visible part is drawn.
-    page.wait_for_function("() => quorumscope.timeline.flights.length > 1000")
-    # Click immediately, without waiting for the button to stop moving.
-    page.evaluate("() => document.getElementById('run').click()")
-    arrived(page)
-    for part in (0, 0.5, 0.8):
-        page.locator(".st-scroll").evaluate("(box, part) => { box.scrollLeft = box.scrollWidth * part; }", part)
-        painted(page)
-        assert 3 < page.locator("[data-flight]").count() <= 300

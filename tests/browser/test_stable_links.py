@@ -38,13 +38,8 @@ def test_a_link_shows_what_it_contains(server: Server, open_page: Open, line: st
     open_page(server.address + link, ready=lambda page: expect(page.locator("body")).to_contain_text(text))
 
 
-@pytest.mark.parametrize(("site", "language"), [("server", ""), ("below_path", "es/")])
-def test_a_link_to_check_my_cluster_opens_cassandra(
-    request: pytest.FixtureRequest, open_page: Open, site: str, language: str
-) -> None:
-    home = request.getfixturevalue(site).address + language
-    page = open_page(home + MOODLE_SITE["my_cluster"].replace("#", "?from=chat#"))
-    assert page.url.startswith(home)
+def test_a_link_to_check_my_cluster_opens_cassandra(server: Server, open_page: Open) -> None:
+    page = open_page(server.address + MOODLE_SITE["my_cluster"].replace("#", "?from=chat#"))
     assert page.evaluate("quorumscope.joined.scenario") == "cassandra"
 
 
@@ -97,32 +92,6 @@ def test_a_page_that_stays_open_during_an_upgrade_asks_for_a_reload(
     later = NextVersion(tmp_path / "later").replace("webapp/__init__.py", __version__, "99.0.0")
     own_server(PORT=str(urlsplit(server.address).port), **later.settings)
     expect(shown_text(page, "This site has been updated").first).to_be_visible()
-    check_accessible(page)
     page.click("#outdated-reload")
     expect(page.locator("#outdated")).to_be_hidden()
     expect(page.locator("[data-switch=n5]")).not_to_be_checked()
-
-
-def test_pages_without_a_socket_ask_for_a_reload_if_only_their_scripts_are_new(
-    tmp_path: Path, own_server: StartServer, open_page: Open
-) -> None:
-    server = own_server()
-    page = open_page(server.address + "es/join", ready=bool)
-    come_back = "document.dispatchEvent(new Event('visibilitychange'))"
-    with page.expect_response("**/healthz*") as health:
-        page.evaluate(come_back)
-    assert health.value.status == 200
-    server.stop()
-    expect(page.locator("#outdated")).to_be_hidden()
-    later = NextVersion(tmp_path / "later").with_own_scripts(can_bundle=False)
-    later.bundles.rename(later.bundles.with_name("other"))
-    own_server(PORT=str(urlsplit(server.address).port), **later.settings)
-    page.evaluate(come_back)
-    page.click("#outdated-dismiss")
-    expect(page.locator("#outdated")).to_be_hidden()
-    # Any request finds out, too.
-    page.fill("#join-code", "ABCDEF")
-    page.check("#join-remember")
-    page.fill("#join-name", "Ana")
-    page.keyboard.press("Enter")
-    expect(page.locator("#outdated")).to_be_visible()

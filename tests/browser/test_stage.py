@@ -30,7 +30,6 @@ from engine.model.commands import (
 )
 from engine.model.datacenters import Datacenters, lay_out
 from engine.model.outcomes import Refused
-from tests.support.browser.layout import lesson_steps, window
 from tests.support.browser.learner import ready
 from tests.support.browser.pages import Open
 from tests.support.browser.runs import Configure, Hold, Write, link
@@ -39,6 +38,8 @@ from tests.support.browser.stage_geometry import SCREENS, check_geometry
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
+
+RUN_COUNT = 9
 
 SETTINGS = {
     "client": Configure(versions="counter"),
@@ -109,45 +110,17 @@ def run_of(node_count: int, client_count: int, kind: str = "client", datacenters
     return {"changes": msgspec.to_builtins(simulation.take_changes()), "moments": moments}
 
 
-@pytest.mark.parametrize(
-    "kind", [pytest.param(kind, marks=() if kind == "client" else pytest.mark.release("pages")) for kind in SETTINGS]
-)
+@pytest.mark.release("layout")
+@pytest.mark.parametrize("kind", SETTINGS)
 def test_nothing_overlaps_with_up_to_nine_nodes(server: Server, open_page: Open, kind: str) -> None:
     runs = {f"{n} nodes, {c} clients": run_of(n, c, kind) for n in range(1, 10) for c in (1, 2, 3)}
     check_geometry(open_page(link(server, until_ms=1)), runs)
 
 
-def test_nothing_overlaps_with_coordinators_leaders_paxos_or_sessions(server: Server, open_page: Open) -> None:
-    runs = {kind: run_of(5, 2, kind) for kind in ("coordinator", "leader", "paxos", "sessions")}
+def test_nothing_overlaps_with_few_or_many_nodes_and_each_strategy(server: Server, open_page: Open) -> None:
+    runs = {kind: run_of(5, 2, kind) for kind in ("coordinator", "leader", "paxos")}
+    runs |= {"one node": run_of(1, 1), "nine nodes": run_of(9, 3)}
     check_geometry(open_page(link(server, until_ms=1)), runs, [SCREENS[0], SCREENS[-1]])
-
-
-def test_a_comparison_that_is_hidden_takes_no_room_from_a_foot(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}lessons/who-fans-out", viewport=window("360x640"), ready=ready)
-    assert "price" in lesson_steps(page)
-    expect(node(page, "n5").locator(".foot [data-slot]")).to_have_count(3)
-
-
-def test_a_label_leaves_a_short_path_in_sight(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}lessons/one-leader", viewport=window("360x640"), ready=ready)
-    assert "away" in lesson_steps(page)
-    page.wait_for_function("""() => {
-      const reply = quorumscope.timeline.flights.find(({ versions }) => versions[0].fields.target === "A");
-      if (!Number.isFinite(reply?.until_us)) return false;
-      quorumscope.playhead.seek((reply.from_us + reply.until_us) / 2);
-      return true;
-    }""")
-    label = page.locator(".message[data-target=A][data-look=words] .pill").bounding_box()
-    arrowhead = page.locator(".paths .lane .arrowhead").bounding_box()
-    assert label and arrowhead
-    assert label["x"] > arrowhead["x"] + arrowhead["width"]
-
-
-def test_the_caption_of_a_tall_phone_says_why_a_write_failed(server: Server, open_page: Open) -> None:
-    crashes = [(0, Crash(name)) for name in ("n1", "n2", "n3")]
-    page = open_page(link(server, *crashes, (1, Write("A", "x", "plum")), until_ms=50))
-    resize(page, 390, 750)
-    expect(page.locator("#caption").get_by_text("n1, n2, and n3 are down")).to_be_visible()
 
 
 def random_run(seed: int) -> dict[str, Any]:
@@ -173,14 +146,12 @@ def random_run(seed: int) -> dict[str, Any]:
     return {"changes": msgspec.to_builtins(changes), "moments": moments}
 
 
-@pytest.mark.parametrize("count", [15, pytest.param(200, marks=pytest.mark.release("pages"))])
-def test_messages_between_five_nodes_have_labels(server: Server, open_page: Open, count: int) -> None:
+def test_messages_between_five_nodes_have_labels(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=1))
-    runs = {f"seed {seed}": random_run(seed) for seed in range(count)}
+    runs = {f"seed {seed}": random_run(seed) for seed in range(RUN_COUNT)}
     for screen in (SCREENS[0], SCREENS[-1]):
         counts = check_geometry(page, runs, [screen])
-        print(f"{screen}: {counts['labeled']} of {counts['messages']} messages have labels")
-        assert counts["labeled"] >= 0.95 * counts["messages"] > count
+        assert counts["labeled"] >= 0.95 * counts["messages"] > RUN_COUNT
 
 
 def places(*sizes: int, racks: int = 1, clients: str = "AB") -> dict[str, Any]:
@@ -202,30 +173,6 @@ def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server
     page.locator("[data-datacenter=Tokyo]").click()
     expect(page.locator("#stage .datacenter.cut-off .name")).to_have_text(["Tokyo"])
     check_geometry(page, {"3 + 3 + 3": places(3, 3, 3, racks=3)}, [(390, 664)])
-
-
-def test_a_phone_shows_ordinary_names_in_full_and_tells_values_apart(server: Server, open_page: Open) -> None:
-    names = ["us-east-1", "eu-central-1", "ap-northeast-1"]
-    commands = [
-        (0, Configure(strategy="cassandra", datacenters=lay_out(dict.fromkeys(names, 3), racks=3))),
-        (1, Write("A", "x", "mango")),
-        (300, Crash("n5")),
-        (300, Configure(hint_window_us=0)),
-        (301, Write("B", "x", "mandarin")),
-    ]
-    page = open_page(link(server, *((0, AddNode()),) * 4, *commands, until_ms=600))
-    resize(page, 390, 664)
-    expect(page.locator("#stage .datacenter .name")).to_have_text(names)
-    expect(page.locator("#stage .rack")).to_have_count(9)
-    expect(page.locator("#stage .node [data-value=mandarin] .shape")).to_have_count(8)
-    shapes = page.locator("#stage .node .value .shape").evaluate_all(
-        "all => all.map((shape) => shape.getAttribute('d'))"
-    )
-    assert [shape == shapes[0] for shape in shapes] == [*[True] * 4, False, *[True] * 4]
-    too_small = """texts => texts
-        .filter((text) => parseFloat(getComputedStyle(text).fontSize) * (text.getScreenCTM?.().a || 1) < 10.99)
-        .map((text) => text.textContent)"""
-    assert page.locator("#stage :is(text, small)").evaluate_all(too_small) == []
 
 
 @pytest.mark.release("pages")

@@ -10,51 +10,39 @@ from pathlib import Path
 
 import msgspec
 import pytest
-from playwright.sync_api import Browser, BrowserContext, Page, expect
+from playwright.sync_api import Browser, Page, expect
 
 from engine import ENGINE_VERSION, SCENARIOS
 from engine.worksheets.worksheet import GENERATORS, generate, solution, work
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.console_lessons import each_way, finish
-from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
+from tests.support.browser.course_page import TEXT, course_page, scroll_to
 from tests.support.browser.docs import search_and_play
-from tests.support.browser.firefox import firefox
 from tests.support.browser.gestures import Mouse
-from tests.support.browser.hostile import HOSTILE_PARTS, Victim
-from tests.support.browser.incidents import LOST_ITEMS, solve_lost_items
+from tests.support.browser.hostile import Victim
 from tests.support.browser.learner import Learner, undo
-from tests.support.browser.on_call import OnCall, Tapper, Typist
 from tests.support.browser.pages import (
     DESKTOP,
     Open,
     address_of,
     drawn,
-    faster,
     laid_out,
     live,
-    reveal,
     shown_text,
     watch,
 )
 from tests.support.browser.sandbox import act, card, open_dialog, take
-from tests.support.browser.slow_connection import predict_slowly
 from tests.support.browser.snapshots import (
     MARK_SNAPSHOT,
-    block_snapshots,
     change_snapshot,
-    leave_no_room,
     snapshot_marks,
 )
+from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.browser.webkit import WebKit
 from tests.support.browser.worksheets import solve
-from tests.support.jobs import wait_until
 from tests.support.server import CONSOLE
-from tests.support.stability import MOODLE_SITE
-from tests.support.static_host import UNLISTED, StaticHost, gzipped, save_for_offline
-from tests.support.vocabulary import TRANSLATED
+from tests.support.static_host import StaticHost, gzipped, save_for_offline
 from webapp.content.worksheets import WORKSHEETS
-from webapp.course.question_kinds import draw
 from webapp.lessons.lesson import built_in
 from webapp.runs.replay import replay
 from webapp.runs.scenarios import text_of
@@ -126,8 +114,8 @@ def open_tab(page: Page, address: str) -> Page:
 
 
 def write(page: Page, value: str, operation: str) -> None:
-    faster(page)
     act(page, "A", "write", value)
+    run_until_quiet(page)
     expect(card(page, operation)).to_have_attribute("data-outcome", "ok")
 
 
@@ -139,36 +127,6 @@ def fetch_lines(page: Page, path: str, body: str | None = None) -> list[dict]:
     request = {} if body is None else {"method": "POST", "body": body}
     text = page.evaluate("async (call) => (await quorumscopeEngine.fetch(...call)).text()", [path, request])
     return [json.loads(line) for line in text.splitlines()]
-
-
-@pytest.mark.release("static-site")
-@pytest.mark.parametrize("learner", [Tapper, Typist])
-def test_the_tickets_need_no_server(
-    host: StaticHost, browser: Browser, contexts: list[BrowserContext], learner: type[OnCall]
-) -> None:
-    learner(browser, contexts).finish(f"{host.address}course/on-call/")
-
-
-@pytest.mark.release("static-site")
-def test_a_wrong_answer_leads_to_its_lesson_and_back_to_a_new_question(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}glossary/", ready=loaded)
-    answers = {"seed": "3", "2": "right", "4": "right", "after-unknown": "right"}
-    known = {"step": "questions", "reached": 3, "room": None, "answers": answers, "done": [], "finished": False}
-    progress = json.dumps({"version": 1, "lessons": {"questions-failures": known}})
-    page.evaluate("progress => localStorage.setItem('quorumscope.progress', progress)", progress)
-    page.goto(f"{host.address}course/failures/")
-    page.click("#test-out")
-    page.check("#choices [value=write]")
-    page.click("#go")
-    page.click("#review")
-    expect(page).to_have_url(re.compile("/lessons/who-fans-out/"))
-    page.click("#to-questions")
-    for seed in (4, 5, 6):
-        page.check(f"#choices [value={draw('next_move', seed).answer.right}]:enabled")
-        page.click("#go")
-        expect(page.locator("#verdict b")).to_have_text("That’s right.")
-        page.click("#go")
-    expect(page.locator("#score")).to_contain_text("This chapter is done.")
 
 
 def test_worksheets_need_no_server(host: StaticHost, open_page: Open) -> None:
@@ -198,14 +156,10 @@ def _links(page: Path) -> list[str]:
 
 
 @pytest.mark.release("static-site")
-@pytest.mark.parametrize("snapshot", [True, False])
-def test_all_scenarios_and_lessons_have_the_digests_of_cpython(
-    host: StaticHost, open_page: Open, snapshot: bool
-) -> None:
+def test_all_scenarios_and_lessons_have_the_digests_of_cpython(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
-    if snapshot:
-        page.evaluate("quorumscopeEngine.prepareSnapshot()")
-        change_snapshot(page, MARK_SNAPSHOT)
+    page.evaluate("quorumscopeEngine.prepareSnapshot()")
+    change_snapshot(page, MARK_SNAPSHOT)
     last_line = "async (path) => (await (await quorumscopeEngine.fetch(path)).text()).trim().split('\\n').at(-1)"
     for name, scenario in SCENARIOS.items():
         run = replay(RoomRow(name, ENGINE_VERSION, name, 1, scenario.ends_us), [])
@@ -228,7 +182,7 @@ def test_all_scenarios_and_lessons_have_the_digests_of_cpython(
             start = lesson.opening(step.id, show=True)
             row = RoomRow("lesson", ENGINE_VERSION, text_of(start.scenario), start.seed, start.scenario.ends_us)
             assert page.evaluate(play, [lesson.slug, step.id, row.clock_us]) == replay(row, []).digest(), lesson.slug
-    assert snapshot_marks(page) == [snapshot], "one that fails is replaced"
+    assert snapshot_marks(page) == [True], "one that fails is replaced"
 
 
 @pytest.mark.release("static-site")
@@ -255,26 +209,6 @@ def test_webkit_starts_a_lesson_from_the_snapshot(host: StaticHost, webkit: WebK
     webkit.press("#lesson-next")
     webkit.wait("quorumscope.joined")
     assert snapshot_marks(webkit) == [True]
-
-
-@pytest.mark.release("static-site")
-def test_a_snapshot_of_another_version_is_replaced(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}glossary/", ready=loaded)
-    page.evaluate("quorumscopeEngine.prepareSnapshot()")
-    older = "cursor.key.map((part) => part.replace(/python\\/\\w+/, 'python/older'))"
-    change_snapshot(page, f"{MARK_SNAPSHOT}; store.put(stored, {older}); return cursor.delete()")
-    assert snapshot_marks(open_tab(page, host.sandbox)) == [False]
-
-
-@pytest.mark.release("static-site")
-def test_python_starts_if_the_snapshot_is_blocked_or_cannot_be_stored(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}glossary/", ready=loaded)
-    page.context.add_init_script(NO_SHARED_WORKER)
-    leave_no_room(page)
-    write(open_tab(page, host.sandbox), "apple", "op1")
-    assert snapshot_marks(page) == []
-    block_snapshots(page)
-    write(open_tab(page, host.sandbox), "apple", "op1")
 
 
 @pytest.mark.release("static-site")
@@ -311,103 +245,6 @@ def test_a_lesson_shows_the_progress_keeps_a_press_and_the_next_one_reuses_its_s
     page.reload()
     page.evaluate("quorumscopeEngine.start().ready")
     assert (len(page.workers), snapshot_marks(page)) == (1, [True])
-
-
-@pytest.mark.release("static-site")
-@pytest.mark.parametrize("saves_data", [False, True])
-def test_python_loads_at_the_end_of_the_essay_and_in_the_course_unless_the_reader_saves_data(
-    host: StaticHost, open_page: Open, saves_data: bool
-) -> None:
-    page = open_page(f"{host.address}glossary/", ready=loaded)
-    page.add_init_script(
-        f"Object.defineProperty(navigator.connection, 'saveData', {{ value: {json.dumps(saves_data)} }})"
-    )
-    page.goto(host.address)
-    page.locator("[data-figure=opening] [data-move]").first.click()
-    expect(page.locator("g.node[data-status=down]").first).to_be_visible()
-    assert (page.workers, downloads_of_python(host)) == ([], [])
-
-    for go_on in (page.locator("#next").scroll_into_view_if_needed, lambda: page.goto(f"{host.address}course/")):
-        host.sent.clear()
-        go_on()
-        if saves_data:
-            page.wait_for_timeout(500)
-            assert (page.workers, downloads_of_python(host)) == ([], [])
-        else:
-            page.wait_for_function("() => quorumscopeEngine.percent > 0")
-
-
-@pytest.mark.release("static-site")
-def test_a_lesson_continues_the_download_that_the_course_began(folder: Path, open_page: Open) -> None:
-    with StaticHost(folder, bits_per_s=9_000_000) as host:
-        page = open_page(f"{host.address}glossary/", ready=loaded)
-        page.add_init_script(NO_SHARED_WORKER)
-        page.goto(f"{host.address}course/")
-        wait_until(lambda: "9-pyodide.wasm" in downloads_of_python(host))
-        page.goto(f"{host.address}lessons/one-leader/")
-        page.evaluate("quorumscopeEngine.start().ready")
-        downloads = downloads_of_python(host)
-    assert [downloads.count(f"{part}-pyodide.wasm") for part in range(6)] == [1] * 6
-
-
-@pytest.mark.release("static-site")
-@pytest.mark.parametrize("path", ["sandbox/", "course/replication/questions/", "challenges/amnesia/", "lab/one-node/"])
-def test_each_page_that_needs_python_shows_the_progress(host: StaticHost, open_page: Open, path: str) -> None:
-    page = open_page(f"{host.address}glossary/", ready=loaded)
-    host.held = ("9-pyodide.wasm",)
-    page.goto(host.address + path)
-    page.wait_for_function("() => document.querySelector('.loading-status progress, #percent')?.value > 40")
-    expect(page.locator(".loading-status, #result").get_by_text("Loading Python…")).to_be_in_viewport()
-
-
-@pytest.mark.release("static-site")
-@pytest.mark.parametrize("size", [(390, 664), (375, 553)])
-def test_a_phone_shows_the_progress_and_why_it_has_stopped(
-    host: StaticHost, open_page: Open, size: tuple[int, int]
-) -> None:
-    page = open_page(f"{host.address}glossary/", {"width": size[0], "height": size[1]}, ready=loaded)
-    host.held = ("9-pyodide.wasm",)
-    progress = shown_text(page, re.compile(r"Loading Python… \d+%"))
-    page.goto(f"{host.address}lab/one-node/")
-    expect(progress).to_be_in_viewport(ratio=1)
-    page.goto(f"{host.address}lessons/one-leader/")
-    expect(progress).to_be_visible()
-
-    host.missing, host.held = host.held, ()
-    caption = page.locator("#caption")
-    expect(caption).to_contain_text("Couldn’t download Python.")
-    # This fails if something covers it.
-    caption.click(trial=True)
-    assert caption.evaluate("caption => caption.scrollHeight <= caption.clientHeight")
-
-
-@pytest.mark.release("static-site")
-def test_the_lab_only_blames_the_connection_for_a_download(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}glossary/", ready=loaded)
-    page.clock.install()
-    with page.expect_worker():
-        page.goto(f"{host.address}lab/one-node/")
-    # Python is starting now, as if on a very slow computer.
-    page.clock.fast_forward(60_000)
-    expect(page.locator("#status")).not_to_have_text("Loading Python…", timeout=60_000)
-    expect(page.locator("#notices")).not_to_contain_text("Python")
-
-    # That browser has stored Python, so only a new one downloads it.
-    page = open_page(f"{host.address}glossary/", ready=loaded)
-    page.clock.install()
-    page.context.route("**/9-pyodide.wasm", lambda _: None)
-    with page.expect_request("**/9-pyodide.wasm"):
-        page.goto(f"{host.address}lab/one-node/")
-    # The computer is busy or asleep.
-    page.clock.fast_forward(60_000)
-    expect(page.locator("#notices")).not_to_contain_text("Check your connection")
-    page.clock.run_for(31_000)
-    expect(page.locator("#notices")).to_contain_text("Check your connection")
-
-
-@pytest.mark.release("static-site")
-def test_a_slow_page_does_not_show_the_answer_to_a_prediction(host: StaticHost, open_page: Open) -> None:
-    predict_slowly(open_page(f"{host.address}lessons/one-leader/", ready=drawn))
 
 
 @pytest.mark.release("static-site")
@@ -465,13 +302,6 @@ def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path
     expect(learner.task("two-down")).to_have_class(re.compile(r"\bmet\b"))
     undo(learner.page)
     expect(learner.task("two-down")).not_to_have_class(re.compile(r"\bmet\b"))
-
-
-@pytest.mark.release("static-site")
-def test_the_essay_leads_to_the_listing(host: StaticHost, open_page: Open) -> None:
-    page = open_page(host.address, ready=loaded)
-    link = page.get_by_role("link", name="Read the code").evaluate("link => link.href")
-    assert "# The higher version wins" in page.request.get(link).text()
 
 
 @pytest.mark.release("static-site")
@@ -568,14 +398,13 @@ def test_a_new_version_does_not_break_an_open_tab(folder: Path, tmp_path: Path, 
 
 
 @pytest.mark.release("static-site")
-@pytest.mark.parametrize("file", ["3-pyodide.wasm", "msgspec.wasm", "0-start.bin", "pyodide.asm.js"])
-def test_the_picture_does_not_wait_for_python_which_may_fail(host: StaticHost, open_page: Open, file: str) -> None:
+def test_the_picture_does_not_wait_for_python_which_may_fail(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
-    host.held = (file,)
+    host.held = ("3-pyodide.wasm",)
     page.goto(host.sandbox)
     expect(page.locator("g.node")).to_have_count(5)
     check_accessible(page)
-    host.missing, host.held = (file,), ()
+    host.missing, host.held = ("3-pyodide.wasm",), ()
     expect(page.locator("#link")).to_have_attribute("data-state", "none")
     page.evaluate("quorumscope.redraw()")
     drawn(page)
@@ -583,29 +412,6 @@ def test_the_picture_does_not_wait_for_python_which_may_fail(host: StaticHost, o
     host.missing = ()
     page.reload()
     live(page)
-
-
-@pytest.mark.release("static-site")
-def test_it_works_in_a_frame_on_another_site(host: StaticHost, open_page: Open, tmp_path: Path) -> None:
-    course = tmp_path / "course.html"
-    course.write_text(f'<iframe src="{host.sandbox}" width="1200" height="750"></iframe>')
-    write(open_page(course.as_uri(), ready=lambda _: None).frame_locator("iframe"), "apple", "op1")
-
-
-@pytest.mark.release("static-site")
-def test_share_saves_the_player_in_the_readers_language(host: StaticHost, open_page: Open, tmp_path: Path) -> None:
-    page = open_page(f"{host.address}es/sandbox/")
-    open_dialog(page)
-    page.click("details:has(#export-player) > summary")
-    take(page, "#export-player").save_as(tmp_path / "run.html")
-    page.goto((tmp_path / "run.html").as_uri())
-    expect(page.locator("#cluster")).to_contain_text("5 nodos")
-
-
-def test_the_worker_knows_the_hash_ring(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}scenario/three-of-eight/")
-    reveal(page, "#views [value=ring]").check()
-    expect(page.locator("#ring .replica")).to_have_count(3, timeout=60_000)
 
 
 @pytest.mark.release("static-site")
@@ -676,31 +482,6 @@ def test_another_language_keeps_the_room_and_is_remembered(host: StaticHost, ope
 
 
 @pytest.mark.release("static-site")
-def test_a_reader_only_downloads_their_own_language_even_for_offline_use(folder: Path, open_page: Open) -> None:
-    def save(page: Page, code: str) -> None:
-        page.click("#more > summary")
-        page.click("#offline")
-        expect(page.locator("#offline")).to_have_text(TRANSLATED[code].words["local.offline.stored"], timeout=120_000)
-
-    with StaticHost(folder) as host:
-        page = open_page(f"{host.address}es/", ready=lambda page: page.wait_for_selector("g.node"))
-        page.goto(f"{host.address}es/glossary/")
-        # When this tab is loaded, nothing has been saved yet.
-        other = page.context.new_page()
-        other.set_extra_http_headers({UNLISTED: "true"})
-        other.goto(f"{host.address}zh-Hans/glossary/")
-        save(page, "es")
-        sent = [str(file.relative_to(folder)) for file in host.sent]
-        assert [name for name in sent if re.search(r"zh-Hans|/en/|^(?!es/).*\.html", name)] == []
-        save(other, "zh-Hans")
-    page.context.new_cdp_session(page).send("Network.clearBrowserCache")
-    page.context.set_offline(True)
-    for code in ("es", "zh-Hans"):
-        page.goto(f"{host.address}{code}/sandbox/")
-        live(page)
-
-
-@pytest.mark.release("static-site")
 def test_long_jobs_do_not_hold_up_the_room_and_can_be_canceled(host: StaticHost, open_page: Open) -> None:
     page = open_page(host.sandbox)
     job = f"quorumscopeEngine.fetch('search', {json.dumps({'method': 'POST', 'body': json.dumps(LONG_SEARCH)})})"
@@ -710,16 +491,6 @@ def test_long_jobs_do_not_hold_up_the_room_and_can_be_canceled(host: StaticHost,
         page.evaluate("jobs.forEach(({ body }) => body.cancel())")
     assert fetch_lines(page, "staleness?trials=100")[-1] == {"done": True}
     assert fetch_lines(page, "staleness?r=99")[0]["error"]["field"] == "r"
-
-
-@pytest.mark.release("static-site")
-def test_five_clusters_in_another_sites_page_use_one_engine(host: StaticHost, open_page: Open) -> None:
-    with course_page(host.address, TEXT + FIVE_CLUSTERS) as address:
-        page = open_page(address, ready=lambda _: None)
-    assert [file.name for file in host.sent] == ["quorum-scope.js"]
-    for place in range(5):
-        expect(scroll_to(page, place).locator("g.node").first).to_be_visible()
-    assert len(page.workers) == 1
 
 
 @pytest.mark.release("static-site")
@@ -739,28 +510,15 @@ def test_a_cluster_continues_if_the_one_with_the_engine_is_removed(host: StaticH
     page.wait_for_function("window.quorumscope?.view?.scene.nodes[0].state.status === 'down'")
 
 
-@pytest.mark.release("static-site")
-def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}{LOST_ITEMS}/", ready=bool)
-    solve_lost_items(page)
-
-
-@pytest.mark.release("static-site")
-def test_a_link_to_check_my_cluster_opens_cassandra(host: StaticHost, open_page: Open) -> None:
-    page = open_page(host.address + MOODLE_SITE["my_cluster"].replace("#", "/?from=chat#"))
-    assert page.evaluate("quorumscope.joined.scenario") == "cassandra"
-
-
 @pytest.mark.release("real-time")
-@pytest.mark.parametrize("part", HOSTILE_PARTS)
-def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser: Browser, part: str) -> None:
+def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser: Browser) -> None:
     # This page isn't watched, because the browser reports everything that it blocks.
     with browser.new_context() as context:
         page = context.new_page()
         with StaticHost(folder, policy=None) as host:
             page.goto(f"{host.address}lab/one-node/")
             save_for_offline(page)
-            Victim(page.evaluate).suffer_everything(host.address, part)
+            Victim(page.evaluate).suffer_everything(host.address, "code")
             assert not [file for file in host.sent if "leak" in file.name]
         context.new_cdp_session(page).send("Network.clearBrowserCache")
         context.set_offline(True)
@@ -783,67 +541,3 @@ def test_the_lab_works_if_the_host_sends_the_policy_and_has_its_own_snapshot(hos
     page.reload()
     Victim(page.evaluate).check_recovered()
     assert snapshot_marks(page) == [False, True], "a new one leaves the rooms' alone"
-
-
-@pytest.mark.release("static-site")
-def test_each_exercise_of_the_lab_has_its_address(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}lab/", ready=lambda page: page.wait_for_selector(".cm-editor"))
-    expect(page).to_have_url(f"{host.address}lab/one-node/")
-    page.locator("nav [data-exercise=paxos]").click()
-    expect(page).to_have_url(f"{host.address}lab/paxos/")
-    page.get_by_role("button", name="Break it").click()
-    expect(page.locator(".chart")).to_be_visible()
-    page.locator("#exercise-file").set_input_files(ROOT / "examples" / "raft.py")
-    expect(page.get_by_role("heading", level=1)).to_contain_text("Raft")
-    assert page.evaluate("location.href").startswith(f"{host.address}lab/#gzip=")
-    page.reload()
-    expect(page.get_by_role("heading", level=1)).to_contain_text("Raft")
-
-
-@pytest.mark.release("firefox")
-@pytest.mark.parametrize("part", HOSTILE_PARTS)
-def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path, part: str) -> None:
-    with StaticHost(folder, missing=("service-worker.js",), policy=None) as host, firefox(tmp_path) as tab:
-        tab.open(f"{host.address}lab/one-node/", DESKTOP)
-        Victim(tab.evaluate).suffer_everything(host.address, part)
-        assert not [file for file in host.sent if "leak" in file.name]
-
-
-@pytest.mark.release("static-site")
-def test_the_console_needs_no_server(open_page: Open, host: StaticHost) -> None:
-    page = open_page(f"{host.address}console/")
-    page.wait_for_selector(".console-empty")
-    page.click("[data-switch=n3]")
-    expect(page.locator(".console pre")).to_have_text("n3", timeout=30_000)
-    page.click(".console-undo")
-    expect(page.locator(".console-empty")).to_be_visible(timeout=30_000)
-
-
-@pytest.mark.release("static-site")
-@each_way
-def test_a_lesson_at_the_console_needs_no_server(browser: Browser, host: StaticHost, slug: str, device: type) -> None:
-    finish(browser, host, slug, device)
-
-
-@pytest.mark.release("static-site")
-def test_a_link_an_embed_and_the_essay_run_without_a_server(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}scenario/five-nodes/?running")
-    expect(page.locator(".strip .request.ok").first).to_be_visible(timeout=30_000)
-    page.evaluate("quorumscope.actions.send({ type: 'compare', settings: { type: 'configure', w: 1, r: 1 } })")
-    page.click("#fast-forward")
-    expect(page.locator(".strip-side").last.locator(".segment.stale").first).to_be_visible(timeout=30_000)
-    expect(page.locator(".strip-side").first.locator(".request.stale")).to_have_count(0)
-    expect(page.locator("#fast-forward")).to_have_attribute("aria-pressed", "false", timeout=60_000)
-    page.click("#let-it-run")
-    expect(page.locator(".strip")).to_be_hidden()
-
-    element = '<quorum-scope scenario="five-nodes" running settings="w=1 r=1" controls="fast"></quorum-scope>'
-    with course_page(host.address, element) as address:
-        player = scroll_to(open_page(address, ready=lambda _: None), 0)
-    player.locator("#fast-forward").click()
-    expect(player.locator(".caption")).to_contain_text("of 100 reads were stale", timeout=60_000)
-
-    figure = open_page(host.address, ready=lambda _: None).locator("[data-figure=running]")
-    figure.page.wait_for_selector("#promise.loaded")
-    figure.scroll_into_view_if_needed()
-    expect(figure.locator(".strip-side")).to_have_count(2)

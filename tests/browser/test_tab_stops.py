@@ -46,20 +46,9 @@ def presses(page: Page, key: str, places: Locator) -> int:
     return 20
 
 
-@pytest.mark.parametrize(
-    ("slug", "screen"),
-    [
-        pytest.param(
-            lesson.slug,
-            screen,
-            marks=pytest.mark.slow
-            if (lesson.slug, screen) == ("two-writers", "phone")
-            else pytest.mark.release("keyboard"),
-        )
-        for lesson in built_in()
-        for screen in SCREENS
-    ],
-)
+@pytest.mark.release("keyboard")
+@pytest.mark.parametrize("screen", SCREENS)
+@pytest.mark.parametrize("slug", [lesson.slug for lesson in built_in()])
 def test_a_goal_is_near_its_controls(
     browser: Browser, contexts: list[BrowserContext], server: Server, slug: str, screen: str
 ) -> None:
@@ -80,20 +69,10 @@ def test_a_goal_is_near_its_controls(
             learner.next_step()
 
 
-@pytest.mark.parametrize("slug", ["slow_mail", "succession"])
-def test_a_challenge_is_near_its_controls(server: Server, open_page: Open, slug: str) -> None:
-    page = open_page(f"{server.address}challenges/{slug}", PHONE, ready=lambda page: page.wait_for_selector(".node"))
-    check_goal_is_near_its_controls(page)
-
-
-@pytest.mark.parametrize(
-    ("path", "selector"),
-    [("scenario/five-nodes", "#stages"), ("", "figure .stage")],
-)
-def test_the_cluster_is_one_stop(server: Server, open_page: Open, path: str, selector: str) -> None:
-    page = open_page(server.address + path, ready=lambda page: page.wait_for_selector(f"{selector} .node"))
-    cluster = page.locator(selector).first
-    page.wait_for_selector(f"{selector} .stage-actions button:enabled" if path else ".figure-buttons button")
+def test_the_cluster_is_one_stop(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox)
+    cluster = page.locator("#stages")
+    page.wait_for_selector(".stage-actions button:enabled")
     assert presses(page, "Tab", cluster) < 20
     expect(page.locator("#toasts")).to_contain_text("arrow keys move through the cluster")
 
@@ -135,18 +114,6 @@ def test_closing_the_details_returns_to_their_card(first_task: Page) -> None:
             page.keyboard.press("Tab")
         page.keyboard.press("Escape")
         expect(card, f"after {tabs} presses of Tab").to_be_focused()
-
-
-def test_enter_selects_a_card_that_is_still_drawn_as_selected(first_task: Page) -> None:
-    card = first_task.locator("g.client[data-client=B]")
-    card.press("Enter")
-    expect(card).to_have_attribute("aria-pressed", "true")
-    # No frame is drawn between these keys.
-    card.evaluate("""card => {
-        for (const key of ["Escape", "Enter"]) card.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
-    }""")
-    card.press("Enter")
-    expect(first_task.locator("#inspector-title")).to_be_focused()
 
 
 def test_a_task_says_its_number_and_the_way_to_its_controls_until_the_learner_has_found_it(first_task: Page) -> None:

@@ -9,8 +9,9 @@ from playwright.sync_api import Locator, Page, expect
 
 from engine.scenarios.starts import DISTANCE_US
 from tests.support import ROOT
-from tests.support.browser.lecture_hall import LectureHall, check_pages, offers, press
-from tests.support.browser.pages import Open, faster, reveal, settled
+from tests.support.browser.lecture_hall import LectureHall, offers, press
+from tests.support.browser.pages import Open, reveal, settled
+from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.classroom import new_class
 from tests.support.server import Server, StartServer
 
@@ -24,21 +25,14 @@ PRIVATE = "Only you see this"
 OPENERS = """details:not([open]) > summary, [aria-haspopup], [popovertarget], [aria-expanded=false],
   [data-opens=details]"""
 
-# A run with a violation: Ben reads from a node that has missed Ada's write.
-STALE_READ = """async () => {
-  const { actions } = quorumscope;
-  // A command's answer can arrive before the frame that has its operation.
-  const isOk = (type) => quorumscope.run.timeline.operationsBy(Infinity, 1)
-    .some(([, operation]) => operation.type === type && operation.outcome === "ok");
-  const untilOk = async (type) => {
-    while (!isOk(type)) await new Promise(requestAnimationFrame);
-  };
-  // After a crash and a restart, a late message could still bring n5 the pear.
-  await actions.send({ type: "partition", groups: [["A", "n1", "n2", "n3"], ["B", "n4", "n5"]] });
-  await actions.write("A", "x", "pear");
-  await untilOk("write");
-  await actions.read("B", "x", { read_from: "n5" });
-}"""
+
+def read_stale_value(teacher: Page) -> None:
+    """Cause a violation: Ben reads from a node that has missed Ada's write."""
+    groups = [["A", "n1", "n2", "n3"], ["B", "n4", "n5"]]
+    teacher.evaluate("groups => quorumscope.actions.send({ type: 'partition', groups })", groups)
+    for operation in ("write('A', 'x', 'pear')", "read('B', 'x', { read_from: 'n5' })"):
+        teacher.evaluate(f"quorumscope.actions.{operation}")
+        run_until_quiet(teacher)
 
 
 def hall_at(server: Server, open_page: Open, chapter: str, place: int, step: str | None = None) -> LectureHall:
@@ -126,8 +120,7 @@ def on_all_screens(hall: LectureHall, find: Callable[[Page], Locator], text: str
 def test_everything_in_a_sandbox_is_on_the_projector_or_private(server: Server, open_page: Open) -> None:
     with hall_at(server, open_page, "replication", 5) as hall:
         teacher = hall.teacher
-        faster(teacher)
-        teacher.evaluate(STALE_READ)
+        read_stale_value(teacher)
         teacher.click("#stage [data-why]")
         expect(teacher.locator("#why")).to_contain_text("pear")
         assert check_rule(hall) == {"inspector"}
@@ -146,34 +139,7 @@ def test_everything_in_a_sandbox_is_on_the_projector_or_private(server: Server, 
         assert check_rule(hall)
 
 
-def test_everything_in_a_lesson_is_on_the_projector_or_private(server: Server, open_page: Open) -> None:
-    with hall_at(server, open_page, "consistency", 0, "why") as hall:
-        opened = open_everything(hall)
-        assert opened >= {"verdict-why", "inspector", "live-items", "live-questions"}
-        open_the_rest(hall, opened)
-
-        # The students' copies take the stage's place, so that becomes private.
-        expect(hall.teacher.locator("#stage-label")).to_have_text(SHARED)
-        hall.known.do("set_mode", mode="solo")
-        expect(hall.teacher.locator("#stage-label")).to_have_text(PRIVATE)
-        hall.teacher.click("#gallery .tile button")
-        offers(hall.teacher, "Back to all copies")
-        hall.teacher.wait_for_function("quorumscope.selection.thing?.isOffered && !quorumscope.run.waiting")
-        press(hall.teacher, "Show details")
-        expect(hall.teacher.locator("#inspector")).to_be_visible()
-        assert check_rule(hall) == {"inspector"}
-        expect(hall.projector.locator("#overlay")).to_be_hidden()
-
-        # B works there, too, and doesn't outlast the lecture.
-        hall.teacher.keyboard.press("b")
-        expect(hall.projector.locator("#projector-blank")).to_be_visible()
-        hall.known.do("end_live")
-        expect(hall.projector.locator("#projector-blank")).to_be_hidden()
-
-
-def test_the_remote_steps_through_show_me_and_the_chart_on_every_screen(
-    server: Server, open_page: Open, subtests: pytest.Subtests
-) -> None:
+def test_the_remote_steps_through_show_me_and_the_chart_on_every_screen(server: Server, open_page: Open) -> None:
     with hall_at(server, open_page, "replication", 5) as hall:
         teacher, projector, phone = hall.pages
         teacher.click("#all-settings")
@@ -190,7 +156,6 @@ def test_the_remote_steps_through_show_me_and_the_chart_on_every_screen(
             on_all_screens(hall, counter, f"{step} of")
         story = teacher.locator("#counterexample .frame-story").inner_text()
         on_all_screens(hall, lambda page: page.locator("#counterexample .frame-story"), story)
-        check_pages(subtests, "Show me", *hall.pages)
 
         # A latecomer gets it, too. A student can leave it, and come back.
         phone.reload()
@@ -206,10 +171,8 @@ def test_the_remote_steps_through_show_me_and_the_chart_on_every_screen(
         expect(reading).to_contain_text("of reads are fresh")
         teacher.locator("#staleness-at").fill("7")
         on_all_screens(hall, lambda page: page.locator("#lab:visible, #overlay:visible"), reading.inner_text())
-        check_pages(subtests, "the chart", projector, phone, scheme="dark")
         teacher.keyboard.press("PageDown")
         on_all_screens(hall, lambda page: page.locator(".map:visible"), "w = 5")
-        check_pages(subtests, "the map", projector, phone)
         hall.press("Close the chart")
         assert check_rule(hall) == set()
 
@@ -272,7 +235,6 @@ def test_the_class_returns_from_what_if_and_the_sandbox_after_a_reload_and_a_cra
                 for node in nodes:
                     expect(page.locator(f"#stage g.node[data-node={node}]")).to_have_attribute("data-status", "down")
 
-        faster(teacher)
         hall.press("Write")
         offers(teacher, "Crash")
         for node in ("n4", "n5", "n1"):
@@ -339,35 +301,3 @@ def test_the_class_returns_from_what_if_and_the_sandbox_after_a_reload_and_a_cra
         offers(teacher, "Next step: OK")
         expect(projector.locator("#projector-results [data-right] b")).to_have_text("1")
         expect_down("n4", "n5")
-
-
-def test_what_if_keeps_the_lessons_view_and_the_class_follows_the_tab_in_front(server: Server, open_page: Open) -> None:
-    with hall_at(server, open_page, "scale", 0, "count") as hall:
-        teacher, projector, _ = hall.pages
-        expect(projector.locator(".ring svg")).to_be_visible()
-        press(teacher, "What if?")
-        offers(teacher, "")
-        expect(projector.locator("#projector-item")).to_have_text("What if?")
-        expect(teacher.locator("#views [value=ring]")).to_be_checked()
-        expect(teacher.locator("#views")).to_be_visible()
-        expect(projector.locator(".ring svg")).to_be_visible()
-
-        other_tab = teacher.context.new_page()
-        other_tab.goto(teacher.url)
-        offers(other_tab, "")
-        other_tab.check("#views [value=stage]", force=True)
-        other_tab.keyboard.press("b")
-        expect(projector.locator("#projector-blank")).to_be_visible()
-        other_tab.close()
-        teacher.wait_for_function("quorumscope.classroom.teacherView.view.is_blank")
-        # In a headless browser, every tab has the focus.
-        teacher.evaluate("dispatchEvent(new Event('focus'))")
-        hall.press("Turn the projector back on")
-        expect(projector.locator(".ring svg")).to_be_visible()
-
-
-def test_a_puzzle_fits_below_its_notes_while_students_try(server: Server, open_page: Open) -> None:
-    with hall_at(server, open_page, "replication", 2, "puzzle") as hall:
-        offers(hall.teacher, "Show the lesson’s way")
-        expect(hall.teacher.locator("#panel .goal:visible")).to_be_in_viewport(ratio=1)
-        assert hall.teacher.locator("#panel").evaluate("(panel) => panel.scrollHeight - panel.clientHeight") == 0

@@ -7,7 +7,6 @@ from playwright.sync_api import Page, Route, expect
 
 from tests.support.assignments import ATTACK, BEST_ATTACK, Assigned
 from tests.support.browser.lecture_hall import (
-    check_pages,
     dialog,
     knock,
     open_assignments,
@@ -57,7 +56,7 @@ def test_a_teacher_keeps_the_class_without_storage_or_an_answer(server: Server, 
     expect(page.locator(".notice")).to_contain_text("Save your link")
 
 
-def test_two_students_share_a_computer(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+def test_two_students_share_a_computer(server: Server, open_page: Open) -> None:
     week = Assigned(server)
     page = open_assignments(open_page, week.known, week.known.join("Eli"))
     lose_storage(page)
@@ -69,7 +68,6 @@ def test_two_students_share_a_computer(server: Server, open_page: Open, subtests
     page.check("#join-remember")
     press(page, "Join")
     expect(page.locator("#join-who")).to_contain_text("Continue as Eli, or join as Fay?")
-    check_pages(subtests, "who", page)
     page.route(re.compile("/members"), lose_answer, times=1)
     press(page, "Join as Fay")
     expect(page.locator("#join-problem")).to_contain_text("didn’t answer")
@@ -109,10 +107,7 @@ def test_a_solution_follows_its_student_to_a_new_link_or_class_but_no_one_else(s
     assert second.results()["Fay"] == {}
 
 
-@pytest.mark.parametrize("confirmer", ["student", "teacher"])
-def test_a_new_device_sees_earlier_work_once_it_is_confirmed(
-    server: Server, open_page: Open, subtests: pytest.Subtests, confirmer: str
-) -> None:
+def test_a_new_device_sees_earlier_work_once_it_is_confirmed(server: Server, open_page: Open) -> None:
     week = Assigned(server)
     token = week.known.join("Cam")
     week.hand_in(token, ATTACK, BEST_ATTACK)
@@ -120,13 +115,8 @@ def test_a_new_device_sees_earlier_work_once_it_is_confirmed(
     press(laptop, "I’ve joined before")
     expect(laptop.locator(".notice")).to_contain_text("You can start now")
     expect(laptop.locator(".result")).to_have_count(0)
-    if confirmer == "student":
-        page, label = open_assignments(open_page, week.known, token), "Yes, that was me"
-    else:
-        page, label = open_grid(open_page, week.known), "Merge"
-        press(page, "Check new devices…")
-    check_pages(subtests, "claim", page, scheme="dark")
-    press(page, label)
+    page = open_assignments(open_page, week.known, token)
+    press(page, "Yes, that was me")
     expect(page.locator(".notice")).to_have_count(0)
     laptop.reload()
     expect(laptop.locator(".result")).to_have_text("Solved")

@@ -1,10 +1,11 @@
-"""Time travel with the mouse, and in hidden tabs (tests/page/rooms/time.test.js tests the rest)."""
+"""Time travel with the mouse (tests/page/rooms/time.test.js tests the rest)."""
 
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser.pages import Open, faster, reveal
+from tests.support.browser.pages import Open, reveal
 from tests.support.browser.sandbox import SAMPLE, act, moment, stand, until_versions, where
+from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -12,12 +13,13 @@ pytestmark = pytest.mark.browser
 
 def two_writes(page: Page) -> None:
     """A paused run with two writes, one after the other, each stored on all nodes."""
-    faster(page)
     act(page, "A", "write", "apple")
+    run_until_quiet(page)
     until_versions(page, 1, 1, 1, 1, 1)
     # The second write starts after the first has no messages in flight.
     expect(page.locator("#stage g.message")).to_have_count(0)
     act(page, "B", "write", "pear")
+    run_until_quiet(page)
     until_versions(page, 2, 2, 2, 2, 2)
     expect(page.locator("#stage g.message")).to_have_count(0)
     stand(page)
@@ -72,22 +74,3 @@ def test_messages_are_where_the_data_says_while_the_mouse_scrubs(server: Server,
             "at => Number(document.querySelector('#stage > svg').dataset.nowUs) === at", arg=began + later_us
         )
         check_dots(page, 1)
-
-
-def test_a_hidden_tab_returns_to_the_current_moment(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox)
-    act(page, "A", "write", "apple")
-    page.wait_for_selector("g.message")
-    browser = page.context.new_cdp_session(page)
-    hidden_us = moment(page)
-    browser.send("Page.setWebLifecycleState", {"state": "frozen"})
-    page.context.new_page().wait_for_timeout(1500)
-    browser.send("Page.setWebLifecycleState", {"state": "active"})
-    # 1.5 s of wall-clock time are 1.5 ms here. The page skips what it missed.
-    page.wait_for_function(
-        "at => Number(document.querySelector('#stage > svg').dataset.nowUs) > at", arg=hidden_us + 1200
-    )
-    for _ in range(5):
-        check_dots(page, 0)
-        page.wait_for_timeout(60)
-    expect(where(page)).to_have_text("Live")

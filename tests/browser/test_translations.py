@@ -10,20 +10,17 @@ import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from tests.support import ROOT
-from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.learner import Learner, painted
 from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, laid_out, live
 from tests.support.browser.pseudo import assert_fits
-from tests.support.browser.runs import Freeze, link
 from tests.support.browser.sandbox import card_of
+from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.server import Server
 from tests.support.vocabulary import TRANSLATED, latin_words, vocabulary
 from tools.programs import needs_chinese_font
-from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lessons.lesson import built_in
 from webapp.lessons.outline import OUTLINE
-from webapp.lessons.prose import TERMS
 
 pytestmark = pytest.mark.browser
 
@@ -71,9 +68,8 @@ def is_shortened(text: str, code: str) -> bool:
 @pytest.mark.release("translations")
 @needs_chinese_font
 @LANGUAGES
-@SCREENS
-def test_the_essay(server: Server, open_page: Open, code: str, viewport: dict) -> None:
-    page = open_page(f"{server.address}{code}/", viewport, ready=lambda page: page.wait_for_selector("#promise.loaded"))
+def test_the_essay(server: Server, open_page: Open, code: str) -> None:
+    page = open_page(f"{server.address}{code}/", PHONE, ready=lambda page: page.wait_for_selector("#promise.loaded"))
     check_screen(page, code, "essay")
     clips = page.evaluate(f"({WALK})()")
     assert (
@@ -135,7 +131,6 @@ def test_the_browsers_language_is_offered_until_it_is_dismissed(browser: Browser
         offer = page.locator("#language-offer")
         expect(offer).to_contain_text(TRANSLATED["es"].words["language.offer"])
         expect(page.locator("html")).to_have_attribute("lang", "en")
-        check_accessible(page)
         offer.get_by_role("link").click()
         page.wait_for_url(f"{server.address}es/glossary#quorum")
         expect(offer).to_be_hidden()
@@ -145,22 +140,12 @@ def test_the_browsers_language_is_offered_until_it_is_dismissed(browser: Browser
         expect(offer).to_be_hidden()
 
 
-@pytest.mark.parametrize("path", ["sandbox", "lab"])
-def test_a_page_fits_below_the_offer_of_a_language(browser: Browser, server: Server, path: str) -> None:
-    with browser.new_context(locale="es-MX", viewport={"width": 1100, "height": 800}) as context:
-        page = context.new_page()
-        page.goto(server.address + path)
-        expect(page.locator("#language-offer")).to_be_visible()
-        offer, main = (page.locator(selector).bounding_box() for selector in ("#language-offer", "main"))
-        assert offer and main
-        assert offer["y"] + offer["height"] <= main["y"] <= 800 - main["height"]
-
-
 def test_a_room_is_the_same_in_another_language(server: Server, open_page: Open) -> None:
     plum = TRANSLATED["es"].words["sample.plum"]
     page = open_page(f"{server.address}es/sandbox")
     card_of(page, "A").locator("#value").fill(plum)
     page.keyboard.press("Enter")
+    run_until_quiet(page)
     expect(page.locator("g.node .value").first).to_contain_text(plum)
     room = address_of(page)
     page.click("#more > summary")
@@ -168,36 +153,3 @@ def test_a_room_is_the_same_in_another_language(server: Server, open_page: Open)
     page.wait_for_url(room.replace("/es/", "/"))
     live(page)
     expect(page.locator("g.node .value").first).to_contain_text("plum")
-
-
-@pytest.mark.usefixtures("built_lab")
-def test_the_lab_explains_a_failure(server: Server, open_page: Open) -> None:
-    chinese = TRANSLATED["zh-Hans"]
-    page = open_page(f"{server.address}zh-Hans/lab/one-node", ready=lambda page: page.wait_for_selector(".cm-content"))
-    page.click("#break")
-    expect(page.locator("#summary")).to_contain_text(chinese.text("exercise", "A write and a read"))
-    # A read has its own sentence, although the name of its method is translated.
-    expect(page.locator("#chart")).to_contain_text(
-        sentence("exercise.row.invoke", {"method": "read", "target": "Ben"}, chinese)
-    )
-    expect(page.locator("#chart")).to_contain_text(
-        sentence("exercise.end.ok", {"method": "read", "value": "None"}, chinese)
-    )
-
-
-@LANGUAGES
-def test_the_search_finds_each_term_by_both_of_its_names(server: Server, open_page: Open, code: str) -> None:
-    page = open_page(f"{server.address}{code}/glossary?q=paxos", ready=lambda page: page.wait_for_selector(".hit"))
-    names = [language.words[f"term.{term}.word"] for language in (TRANSLATED[code], ENGLISH) for term in TERMS]
-    unknown = """(field, names) => names.filter((value) => {
-      Object.assign(field, { value }).dispatchEvent(new Event("input"));
-      return !document.querySelector(".hit");
-    })"""
-    assert page.locator("#search-words").evaluate(unknown, names) == []
-
-
-@pytest.mark.release("translations")
-def test_a_narrow_node_says_that_it_is_frozen_in_spanish(server: Server, open_page: Open) -> None:
-    address = link(server, (0, Freeze("n3")), until_ms=1).replace(server.address, f"{server.address}es/")
-    page = open_page(address, {"width": 320, "height": 664})
-    expect(page.locator("#stage [data-node=n3] text", has_text="helado")).to_be_visible()

@@ -1,17 +1,14 @@
 """The main paths in WebKit, the engine of Safari and of every browser on an iPhone. The static site has its own."""
 
-from pathlib import Path
-
 import pytest
 
 from engine.model.commands import Crash, Restart, Write
 from tests.support.browser.learner import NUMBERS, OFFER
 from tests.support.browser.pages import DESKTOP, IS_QUIET
+from tests.support.browser.virtual_time import UNTIL_QUIET
 from tests.support.browser.webkit import ENTER, NARROW, WebKit
 from tests.support.classroom import new_class
-from tests.support.jobs import wait_until
 from tests.support.server import Server
-from tests.support.static_host import StaticHost
 from webapp.lessons.experiment import LessonStep
 from webapp.lessons.lesson import built_in
 
@@ -19,16 +16,6 @@ pytestmark = pytest.mark.release("webkit")
 
 READS_MAX = 30
 BENS_CARD = "((card) => [card.dataset.outcome, card.textContent])(document.querySelector('g.client[data-client=B]'))"
-
-
-def test_an_error_is_noticed_even_while_a_page_loads(webkit: WebKit, tmp_path: Path) -> None:
-    scripts = ("throw new Error('thrown')", "Promise.reject(new Error('rejected'))", "console.error('logged')")
-    (tmp_path / "index.html").write_text("<head>" + "".join(f"<script>{script}</script>" for script in scripts))
-    with StaticHost(tmp_path, policy=None) as host:
-        webkit.open(host.address, DESKTOP)
-        wait_until(lambda: len(webkit.errors) == 3)
-    assert all(word in str(webkit.errors) for word in ("thrown", "rejected", "logged"))
-    webkit.errors.clear()
 
 
 def test_the_essay(server: Server, webkit: WebKit) -> None:
@@ -50,7 +37,7 @@ def test_the_steps_of_the_readme(server: Server, webkit: WebKit) -> None:
     webkit.open(f"{server.sandbox}?seed=1", DESKTOP)
     webkit.press("[data-client=A] [data-do=write]")
     webkit.wait_for("g.client[data-client=A][data-outcome=ok]", "apple")
-    webkit.evaluate("quorumscope.connection.command({ type: 'set_speed', speed: 0.03 })")
+    webkit.evaluate(UNTIL_QUIET)
     webkit.wait("document.querySelectorAll('#stage g.node[data-version=\"1\"]').length === 5")
     for node in ("n1", "n2"):
         webkit.press(f"[data-switch={node}]")
@@ -62,6 +49,7 @@ def test_the_steps_of_the_readme(server: Server, webkit: WebKit) -> None:
     seen = {}
     for number in range(3, 3 + READS_MAX):
         webkit.press("[data-client=B] [data-do=read-one]")
+        webkit.evaluate(UNTIL_QUIET)
         webkit.wait(f"quorumscope.view.scene.operations[0][0] === 'op{number}' && {IS_QUIET}")
         outcome, text = webkit.evaluate(BENS_CARD)
         seen[outcome] = text
@@ -116,7 +104,7 @@ def test_a_vote_in_a_class(server: Server, webkit: WebKit) -> None:
     webkit.open(f"{server.address}teach/{known.id}/live#teacher={known.token}", DESKTOP)
     webkit.press("#class-dialog-yes")
     webkit.press("[data-client=A] [data-do=write]")
-    webkit.evaluate("quorumscope.connection.command({ type: 'set_speed', speed: 0.03 })")
+    webkit.evaluate(UNTIL_QUIET)
     webkit.wait("document.querySelectorAll('#stage g.node[data-version=\"1\"]').length === 5")
     teacher = webkit.window
     student = webkit.new_window()

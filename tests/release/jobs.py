@@ -30,22 +30,17 @@ class Job(NamedTuple):
 
 
 _SITE = "dist/site"
+# The files of tests/browser whose tests of CI also run on the site without a server.
 _PAGES_OF_THE_SITE = (
-    *("branches", "challenges", "contents", "embed", "essay", "guarantees", "inspector", "lesson_page"),
-    *("linearizability", "page", "panel", "present", "questions", "share", "spacetime", "stage", "staleness"),
-    *("story", "time"),
+    "challenges",
+    "embed",
+    "essay",
+    "four_actions",
+    "guarantees",
+    "lessons",
+    "linearizability",
+    "questions",
 )
-
-
-def _without_a_server(about: str, *names: str, programs: tuple[str, ...] = ()) -> Job:
-    """Return a job that runs all tests in some files of tests/browser again, on the static site."""
-    return Job(
-        about,
-        programs,
-        prepare=("-m", "quorumscope", "build-site", _SITE),
-        selection=("-m", "", *(f"tests/browser/test_{name}.py" for name in names)),
-        environment={"TEST_SITE": _SITE},
-    )
 
 
 JOBS = {
@@ -59,20 +54,20 @@ JOBS = {
     "course": Job("every goal, question, challenge, and incident, without a browser"),
     "server": Job("the server with large inputs, and on gevent"),
     "scripts": Job("the page in Node.js: random runs, the test language, and a site's own lesson"),
-    "lessons": Job("all lessons on all screens"),
-    "goals": Job("all goals, in a browser"),
-    "keyboard": Job("the tab stops of all lessons"),
-    "layout": Job("the sandbox, the essay, and the players in all windows", ("fonts",)),
-    "layout-lessons": Job("all lessons in all windows", ("fonts",)),
-    "layout-tasks": Job("worksheets, questions, challenges, and incidents in all windows", ("fonts",)),
-    "long-words": Job("all lessons in a language with long words"),
-    "pages": Job("the other pages on more screens, and their longest stories", ("fonts",)),
-    "monkey": Job("that the monkey of `make fuzz` notices each kind of fault"),
+    "lessons": Job("each lesson, on a laptop or a phone", cases=None),
+    "goals": Job("that the hints lead to a lesson's goals after random moves"),
+    "keyboard": Job("the tab stops of lessons, and the tickets with only keys or taps"),
+    "layout": Job("each kind of page in all windows, and with long words", ("fonts",), cases=2),
+    "pages": Job("the longest stories of the other pages", ("fonts",), cases=None),
     "lab": Job("the lab, with Python in the browser"),
     # The site without a server
     "static-site": Job("building it, its downloads, and offline use"),
-    "static-pages": _without_a_server("its pages", *_PAGES_OF_THE_SITE, programs=("firefox", "fonts", "webkit")),
-    "static-lessons": _without_a_server("its lessons on all screens", "lessons"),
+    "static-pages": Job(
+        "the main journeys on it",
+        prepare=("-m", "quorumscope", "build-site", _SITE),
+        selection=("-m", "not release", *(f"tests/browser/test_{name}.py" for name in _PAGES_OF_THE_SITE)),
+        environment={"TEST_SITE": _SITE},
+    ),
     # Other people's software
     "firefox": Job("the essay, the sandbox, and the lab in Firefox", ("firefox",)),
     "webkit": Job("the main pages in WebKit", ("webkit",)),

@@ -252,7 +252,7 @@ class Learner:
     # Experiment
 
     def finish_move(self) -> None:
-        """Skip to the end of the last move. But if the lesson stops time midway, only its own clock finds that moment."""
+        """Skip to the end of the last move. If the lesson stops time midway, only its clock finds that moment."""
         if not self.step.stops:
             run_until_quiet(self.page)
 
