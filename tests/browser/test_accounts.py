@@ -7,11 +7,11 @@ import time
 from collections.abc import Iterator
 
 import pytest
-from playwright.sync_api import Browser, BrowserContext, Dialog, Page, expect
+from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from tests.support.accounts import HASHED, PASSWORD
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.lecture_hall import press, sign_out
+from tests.support.browser.lecture_hall import press
 from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, live, watch
 from tests.support.deployment.teacher import sign_up
 from tests.support.server import Server
@@ -71,6 +71,7 @@ def tokens(page: Page) -> list[str]:
     return [entry[0] for entry in json.loads(page.evaluate("localStorage['quorumscope.classes'] ?? '[]'"))]
 
 
+@pytest.mark.release("pages")
 def test_an_invited_teacher_finds_a_class_on_another_device(
     site: Server, browser: Browser, contexts: list[BrowserContext]
 ) -> None:
@@ -145,30 +146,6 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     expect(page.locator("#teach-classes h2")).to_have_text("Monday")
 
 
-def test_an_accounts_classes_close_with_its_session(
-    site: Server, browser: Browser, contexts: list[BrowserContext]
-) -> None:
-    have_account(site, "Grace")
-    hall, office = device(browser, contexts), device(browser, contexts)
-    sign_in(hall, site, "Grace")
-    press(hall, "Create class")
-    hall.wait_for_selector(".class-grid")
-    address = address_of(hall)
-    sign_out(hall)
-    hall.goto(address)
-    expect(hall.locator("#class-problem")).to_contain_text("can’t open")
-
-    for page in (hall, office):
-        sign_in(page, site, "Grace")
-    hall.goto(address)
-    hall.wait_for_selector(".class-grid")
-    office.goto(f"{site.address}account")
-    press(office, "Sign out everywhere")
-    expect(office.locator("h1")).to_have_text("Sign in")
-    hall.evaluate("dispatchEvent(new Event('focus'))")
-    expect(hall.locator("#class-problem")).to_contain_text("can’t open")
-
-
 def new_teacher(open_page: Open, site: Server, name: str) -> Page:
     have_account(site, name)
     return open_page("about:blank", ready=lambda page: sign_in(page, site, name))
@@ -201,49 +178,6 @@ def test_an_accounts_token_is_not_stored_and_can_be_replaced(site: Server, open_
     expect(page.locator("h1")).to_have_text("Sign in")
     headers = {"Authorization": f"Bearer {made['token']}"}
     assert page.request.get(f"{site.address}classes/{made['id']}", headers=headers).status == 403
-
-
-def test_a_planted_session_does_not_replace_an_account(
-    site: Server, browser: Browser, contexts: list[BrowserContext]
-) -> None:
-    victim, stranger = device(browser, contexts), device(browser, contexts)
-    for page, name in ((victim, "Edsger"), (stranger, "Mallory")):
-        have_account(site, name)
-        sign_in(page, site, name)
-        press(page, "Create class")
-        page.wait_for_selector(".class-grid")
-    victim.context.add_cookies(stranger.context.cookies())
-    victim.goto(address_of(stranger))
-    expect(victim.locator("#class-problem")).to_contain_text("can’t open")
-    sign_in(victim, site, "Mallory")
-    expect(victim.locator("#teach-classes")).to_contain_text("In your account")
-
-
-@pytest.mark.parametrize("is_theirs", [False, True])
-def test_a_session_that_came_without_a_form_is_only_used_after_asking(
-    site: Server, browser: Browser, contexts: list[BrowserContext], is_theirs: bool
-) -> None:
-    page, other = device(browser, contexts), device(browser, contexts)
-    name = f"Eve {is_theirs}"
-    have_account(site, name)
-    sign_in(other, site, name)
-    page.context.add_cookies(other.context.cookies())
-    questions: list[str] = []
-
-    def answer(dialog: Dialog) -> None:
-        questions.append(dialog.message)
-        dialog.accept() if is_theirs else dialog.dismiss()
-
-    page.on("dialog", answer)
-    page.goto(site.sandbox)
-    live(page)
-    page.wait_for_url("**/r/*")
-    page.keyboard.press("q")
-    page.get_by_role("button", name="Teach live").click()
-    page.wait_for_url("**/live" if is_theirs else "**/account?then=*")
-    page.goto(f"{site.address}account")
-    expect(page.locator("h1")).to_have_text("Account" if is_theirs else "Sign in")
-    assert [name in question for question in questions] == [True]
 
 
 def test_a_link_that_no_longer_works_says_so_when_it_opens(

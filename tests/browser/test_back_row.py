@@ -63,6 +63,7 @@ def test_back_and_forward_switch_between_branches(server: Server, open_page: Ope
         be_in(page, second)
 
 
+@pytest.mark.release("pages")
 def test_losing_the_connection_changes_neither_focus_nor_moment(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
     page = open_page(server.sandbox)

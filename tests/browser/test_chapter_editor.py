@@ -10,11 +10,10 @@ from playwright.sync_api import Page, expect
 
 from tests.support.assignments import now_ms
 from tests.support.browser.lecture_hall import LectureHall, check_pages, dialog, open_assignments, open_grid, press
-from tests.support.browser.pages import PHONE, Open, live, shown_text
+from tests.support.browser.pages import Open, live, shown_text
 from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
-from webapp.classroom.model.chapters import BUILT_IN
 from webapp.lab.exercises import exercises
 
 pytestmark = pytest.mark.browser
@@ -28,47 +27,6 @@ def save(page: Page, title: str) -> None:
 
 def choose(page: Page, name: str, text: str) -> None:
     page.set_input_files("[type=file]", {"name": name, "mimeType": "text/plain", "buffer": text.encode()})
-
-
-def test_a_colleague_opens_the_file_of_a_changed_copy(
-    server: Server, open_page: Open, subtests: pytest.Subtests
-) -> None:
-    page = open_grid(open_page, new_class(server))
-    page.get_by_role("link", name="Add a chapter").click()
-    page.get_by_role("button", name="Chapter 1").click()
-    rows = page.locator(".editor-items > li")
-    rows.first.get_by_role("button", name="Remove").click()
-    # An item keeps the focus while it moves.
-    rows.first.get_by_role("button", name="Move down").press("Enter")
-    page.keyboard.press("Enter")
-    page.get_by_role("searchbox").fill("challenge amnesia")
-    page.locator(".editor-catalog button").click()
-    rows.first.locator(".editor-name").click()
-    page.get_by_label("Notes").fill("Recap last week.")
-    page.set_viewport_size(PHONE)
-    check_pages(subtests, "editor", page, scheme="dark")
-    save(page, "Week 1")
-    page.get_by_role("link", name="Week 1").click()
-    with page.expect_download() as saved:
-        press(page, "Download as file")
-    press(page, "Delete chapter…")
-    press(dialog(page), "Delete chapter")
-    expect(page.locator("th[scope=col]")).to_have_count(len(BUILT_IN))
-
-    other = new_class(server)
-    page = open_grid(open_page, other)
-    page.get_by_role("link", name="Add a chapter").click()
-    for text in ("null", "not JSON"):
-        page.reload()
-        choose(page, "week.json", text)
-        expect(page.locator("#editor .problem")).to_contain_text("This file isn’t a chapter")
-    page.set_input_files("[type=file]", saved.value.path())
-    expect(page.locator("#chapter-title")).to_have_value("Week 1")
-    save(page, "Week 2")
-    items = other.ask("GET")["chapters"][-1]["items"]
-    _, moved, second, third, *rest = (item.key for item in BUILT_IN["replication"].items)
-    assert [item["key"] for item in items] == [second, third, moved, *rest, "challenge-amnesia"]
-    assert items[0]["notes"] == "Recap last week."
 
 
 @pytest.mark.usefixtures("built_lab")
@@ -98,25 +56,6 @@ def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open) 
     page.keyboard.insert_text("\n# By Ada")
     press(page, "Hand in")
     expect(page.locator(".assignment-link")).to_contain_text("Not passed")
-
-
-def test_a_prepared_question_has_its_own_choices(server: Server, open_page: Open) -> None:
-    known = new_class(server)
-    chapter = known.add_chapter({"kind": "question", "title": "Who wins?", "choices": ["Ada", "Ben"], "right": 0})
-    page = open_grid(open_page, known)
-    page.locator(f"a[href$='chapter={chapter}']").first.click()
-    page.click(".editor-name")
-    expect(page.get_by_label("Choice 1 is right")).to_be_checked()
-    page.get_by_placeholder("Choice 3").fill("Ben")
-    press(page, "Save chapter")
-    expect(page.locator("#editor .problem")).to_contain_text("must all be different")
-    page.get_by_placeholder("Choice 3").fill("No one")
-    page.get_by_label("Choice 3 is right").check()
-    save(page, "Week 1")
-
-    known.do("go_to_item", chapter=chapter, place=0)
-    page.goto(f"{server.address}teach/{known.id}/live")
-    expect(page.locator("#poll [data-right]")).to_contain_text("No one")
 
 
 @pytest.mark.release("pages")

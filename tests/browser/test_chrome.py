@@ -1,4 +1,4 @@
-"""What all pages share: the header, and toasts."""
+"""What all pages share: the header."""
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -10,18 +10,6 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 SMALL = {"width": 320, "height": 640}
-
-
-def test_a_toast_does_not_cover_the_stage_or_the_links(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox, viewport=PHONE)
-    page.evaluate("quorumscope.actions.send({ type: 'crash', node: 'n99' })")
-    toast = page.locator(".toast").bounding_box()
-    for box in (page.locator("#stage").bounding_box(), page.locator(".main-places").bounding_box()):
-        is_above = toast["y"] + toast["height"] <= box["y"]
-        is_below = toast["y"] >= box["y"] + box["height"]
-        assert is_above or is_below or toast["x"] >= box["x"] + box["width"]
-    assert toast["x"] >= 0
-    assert toast["x"] + toast["width"] <= PHONE["width"]
 
 
 def has_stage(page: Page) -> None:

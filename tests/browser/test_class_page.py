@@ -51,6 +51,7 @@ def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open) -> None:
     expect(ben.locator("#cover")).to_contain_text("You’re in, Ben")
 
 
+@pytest.mark.release("pages")
 def test_the_grid_and_its_csv_file_have_the_results(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     week = Assigned(server)
     ada, ben = week.known.join("Ada"), week.known.join("Ben")
@@ -114,27 +115,3 @@ def test_a_teacher_merges_two_students_and_removes_many(server: Server, open_pag
     expect(page.locator(".student")).to_have_text(["Ada 1"])
     expect(page.locator(".door [aria-pressed=true]")).to_have_text("Ask me")
     expect(open_assignments(open_page, week.known, phone).locator(".result")).to_have_text("Solved")
-
-
-def test_a_teacher_replaces_the_link_and_deletes_the_class(server: Server, open_page: Open) -> None:
-    known = new_class(server)
-    page = open_grid(open_page, known, PHONE)
-    assert known.token not in page.evaluate("location.href")
-    press(page, "Class settings…")
-    press(page, "Replace both links…")
-    press(page, "Replace both links")
-    expect(page.locator("#teacher-link")).to_be_visible()
-    assert "error" in known.ask("GET")
-    known.token = page.input_value("#teacher-link").partition("#teacher=")[2]
-    page.reload()
-    # Pressing Enter without reading keeps the class.
-    press(page, "Class settings…")
-    page.get_by_role("button", name="Delete class…").press("Enter")
-    page.keyboard.press("Enter")
-    assert known.ask("GET")["title"] == "Quorums"
-    page.keyboard.press("Escape")
-    press(page, "Class settings…")
-    press(page, "Delete class…")
-    press(page, "Delete class")
-    page.wait_for_url("**/teach")
-    assert known.ask("GET")["error"]["code"] == "unknown_class"

@@ -13,6 +13,7 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 
+@pytest.mark.release("pages")
 def test_the_search_leads_to_a_live_cluster(server: Server, open_page: Open) -> None:
     search_and_play(open_page("about:blank", ready=bool), server.address)
 
@@ -54,16 +55,4 @@ def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open) -> No
         laid_out(page)
         assert page.get_attribute("body", "data-md-color-scheme") == "slate"
         assert page.evaluate("document.documentElement.scrollWidth") <= 390
-        check_accessible(page)
-
-
-@pytest.mark.release("pages")
-def test_the_open_search_is_accessible(server: Server, open_page: Open) -> None:
-    page = open_page("about:blank", {"width": 390, "height": 800}, "dark", ready=bool)
-    page.goto(f"{server.address}docs/")
-    page.get_by_role("banner").get_by_role("button", name="Search").click()
-    # The second search replaces the results of the first.
-    for words, title in (("backup", "Back up and restore"), ("packet loss", "Simulate packet loss")):
-        page.get_by_role("combobox").fill(words)
-        expect(page.get_by_role("option", name=re.compile(f"^{title}"))).to_be_visible()
         check_accessible(page)

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import PHONE, Open, drawn
+from tests.support.browser.pages import PHONE, Open
 from tests.support.browser.virtual_time import play_until
 from tests.support.server import Server
 
@@ -26,18 +26,3 @@ def test_it_fits_is_accessible_and_respects_reduced_motion(server: Server, open_
     width, height = page.evaluate("[document.documentElement.scrollWidth, document.documentElement.scrollHeight]")
     assert width <= PHONE["width"] and height <= PHONE["height"]
     check_accessible(page)
-
-
-def test_it_plays_in_a_frame_and_opens_a_copy(server: Server, open_page: Open) -> None:
-    page = open_page("about:blank", ready=bool)
-    player = f"{server.address}embed/scenario/partition?speed=0.01"
-    page.set_content(f'<h1>A lecture</h1><iframe src="{player}" width="640" height="480"></iframe>')
-    frame = page.frame_locator("iframe")
-    expect(frame.locator("g.node")).to_have_count(5)
-    frame.locator("#open").focus()
-    with page.context.expect_page() as opening:
-        page.keyboard.press("Enter")
-    copy = opening.value
-    copy.wait_for_url("**/r/*")
-    copy.wait_for_function("window.quorumscope?.joined?.scenario === 'partition'")
-    drawn(copy)

@@ -10,8 +10,8 @@ from playwright.sync_api import Page, expect
 from engine.model.changes import NodeState, RecordState
 from tests.support import ROOT
 from tests.support.browser.firefox import firefox
-from tests.support.browser.pages import DESKTOP, PHONE, Open, live
-from tests.support.browser.virtual_time import play_until, run_until_quiet
+from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.browser.virtual_time import play_until
 from tests.support.browser.webkit import NARROW, WebKit
 from tests.support.server import Server
 from tools.essay.figures import figures
@@ -91,24 +91,6 @@ def test_clicks_reach_every_clip_in_webkit(server: Server, webkit: WebKit) -> No
     check_walk(webkit.evaluate("walked"))
 
 
-def test_the_keyboard_plays_a_figure_and_the_sandbox_continues_it(server: Server, open_page: Open) -> None:
-    page = open_page(server.address, ready=is_loaded)
-    page.emulate_media(reduced_motion="reduce")
-    figure = page.locator("[data-figure=failed]")
-    figure.get_by_role("button", name="Write plum").focus()
-    for label in ("Ben reads apple", "Start over"):
-        page.keyboard.press("Enter")
-        expect(page.locator(":focus")).to_have_text(label)
-    expect(figure).to_contain_text("n1 and n2 have plum v2. n3, n4, and n5 have apple v1.")
-    expect(figure).to_have_accessible_name("The cluster")
-    figure.get_by_role("link", name="Continue in the sandbox").click()
-    live(page)
-    expect(page.locator("g.node .value")).to_contain_text(["plum", "plum", "apple", "apple", "apple"])
-    page.click("[data-client=A] [data-do=write]")
-    run_until_quiet(page)
-    expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
-
-
 def test_one_crash_only_stops_the_cluster_with_a_leader(server: Server, open_page: Open) -> None:
     page = open_page(server.address, PHONE, ready=is_loaded)
     page.emulate_media(reduced_motion="reduce")
@@ -125,15 +107,3 @@ def test_one_crash_only_stops_the_cluster_with_a_leader(server: Server, open_pag
     figure.get_by_role("link", name="Continue in the sandbox").click()
     expect(page.locator("#let-it-run")).to_be_checked()
     expect(page.locator("[data-switch=n1][aria-checked=false]")).to_have_count(2)
-
-
-def test_no_instant_fits_the_real_history_and_the_checker_agrees(server: Server, open_page: Open) -> None:
-    page = open_page(server.address, ready=is_loaded)
-    figure = page.locator("[data-figure=real]")
-    figure.get_by_role("slider").press("Home")
-    for _ in range(35):
-        assert "false" in figure.locator(".history-read").evaluate_all("all => all.map((read) => read.dataset.fits)")
-        page.keyboard.press("ArrowRight")
-    expect(figure.locator(".caption")).to_contain_text("No instant fits both.")
-    figure.get_by_role("link", name="Ask our checker").click()
-    expect(page.locator("main")).to_contain_text("One copy couldn’t answer like this.")

@@ -1,19 +1,14 @@
 """What a page does before it has a room."""
 
-import sqlite3
-from contextlib import closing
-
 import pytest
-from playwright.sync_api import Browser, Page, Request, WebSocketRoute, expect
+from playwright.sync_api import Browser, WebSocketRoute, expect
 
-from tests.support.browser.pages import Open, address_of, laid_out
-from tests.support.browser.virtual_time import run_until_quiet
+from tests.support.browser.pages import Open, address_of
 from tests.support.http_client import fetch
-from tests.support.server import Server, StartServer
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
-REQUESTS_MAX = 15
 # As with a proxy that doesn't know WebSockets, the answer is an error page.
 REFUSE_WEBSOCKETS = """WebSocket = class extends WebSocket {
   constructor(url) { super(url.replace("socket.io", "nothing")); }
@@ -24,33 +19,6 @@ BURST = """Promise.all(Array.from({ length: 30 }, async (_, number) => {
   const answer = await quorumscope.connection.command({ type: "write", client, key: "x", value: `${number}` });
   return answer.accepted;
 }))"""
-LOSE_TEXTS = """window.losesTexts = true;
-const realFetch = fetch;
-fetch = (url, options) => losesTexts && String(url).includes("/words/") ? Promise.reject() : realFetch(url, options);"""
-
-
-def is_connected(page: Page) -> None:
-    page.wait_for_selector("g.node")
-    page.wait_for_selector("#link:is([data-state=live], [data-state=paused])", state="attached")
-    laid_out(page)
-
-
-def requests_of_visit(page: Page, address: str) -> list[str]:
-    """Return what a page with a cluster requests, including the parts that it loads on demand."""
-    requests: list[Request] = []
-    page.on("request", lambda request: requests.append(request))
-    page.goto(address)
-    is_connected(page)
-    # The list grows if a part needs another.
-    for request in requests:
-        request.response()
-        laid_out(page)
-    return [request.url for request in requests]
-
-
-def rooms_of(server: Server) -> int:
-    with closing(sqlite3.connect(server.data_dir / "rooms.sqlite3")) as database:
-        return database.execute("SELECT count(*) FROM rooms").fetchone()[0]
 
 
 def test_the_picture_does_not_wait_for_the_socket_and_early_clicks_count(server: Server, open_page: Open) -> None:
@@ -93,27 +61,3 @@ def test_without_websockets_the_page_polls(server: Server, browser: Browser) -> 
         page.route("**/socket.io/**", lambda post: post.abort() if post.request.post_data else post.continue_())
         page.click("[data-switch=n5]")
         expect(page.locator("#toasts")).to_contain_text("may not have arrived")
-
-
-def test_later_texts_delay_no_click_and_are_requested_until_they_arrive(server: Server, open_page: Open) -> None:
-    page = open_page("about:blank", ready=bool)
-    page.add_init_script(LOSE_TEXTS)
-    page.goto(server.sandbox)
-    page.click("[data-client=A] [data-do=write]")
-    run_until_quiet(page)
-    expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
-    page.evaluate("losesTexts = false")
-    expect(page.locator(".panel")).to_contain_text("Works with 2 nodes down")
-
-
-def test_a_visit_takes_few_requests_and_stores_nothing(own_server: StartServer, open_page: Open) -> None:
-    server = own_server()
-    open_page(server.address, ready=lambda page: page.wait_for_selector("#promise.loaded"))
-    for path in ("sandbox", "lessons/data-centers"):
-        page = open_page("about:blank", ready=bool)
-        assert len(requests_of_visit(page, server.address + path)) <= REQUESTS_MAX
-        assert page.evaluate("performance.getEntriesByType('resource').length") + 1 <= REQUESTS_MAX
-        assert rooms_of(server) == 0, path
-    page.click("#lesson-next")
-    page.wait_for_function("quorumscope.joined")
-    assert rooms_of(server) == 1

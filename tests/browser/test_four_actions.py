@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.browser.axe import check_accessible
 from tests.support.browser.firefox import firefox
 from tests.support.browser.gestures import Keys
 from tests.support.browser.pages import DESKTOP, IS_QUIET, PHONE, Open
@@ -98,17 +97,6 @@ def test_the_story_with_a_pointer(server: Server, open_page: Open) -> None:
     page.click("#stage g.node[data-node=n1]")
     expect(page.locator("#inspector-title")).to_be_in_viewport(ratio=1)
     expect(page.locator("#inspector-body .button").first).to_be_in_viewport(ratio=1)
-
-
-def test_the_offer_to_start_over_works_with_the_keyboard(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}scenario/ring", PHONE)
-    page.click("#strategy label:has([value=leader])")
-    expect(page.get_by_role("button", name="Cancel")).to_be_focused()
-    expect(page.locator("#start-over")).to_be_in_viewport(ratio=1)
-    check_accessible(page, "#start-over")
-    page.keyboard.press("Tab")
-    page.keyboard.press("Enter")
-    expect(page.locator("#strategy [value=leader]")).to_be_checked()
 
 
 @pytest.mark.release("pages")

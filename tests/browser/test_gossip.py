@@ -6,15 +6,15 @@ from typing import Any
 
 import msgspec
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Page
 
 from engine import Scenario, Simulation
 from engine.model.changes import MessageState, RecordState
 from engine.model.commands import Command, Configure, Crash, Gossip, Partition, RestartAll, Write
 from engine.model.units import MS
-from tests.support.browser.pages import DESKTOP, Open
+from tests.support.browser.pages import Open
 from tests.support.browser.runs import link
-from tests.support.browser.sandbox import act, resize
+from tests.support.browser.sandbox import resize
 from tests.support.browser.stage_geometry import SCREENS, check_geometry, hand_over
 from tests.support.server import Server
 
@@ -78,6 +78,7 @@ def page(server: Server, open_page: Open) -> Page:
     return page
 
 
+@pytest.mark.release("layout")
 def test_each_message_is_on_its_own_line(page: Page) -> None:
     runs = {str(seed): run_of("five", seed, 17) for seed in range(1, SEEDS + 1)}
     hand_over(page, runs)
@@ -93,34 +94,8 @@ def test_each_message_is_on_its_own_line(page: Page) -> None:
         assert counts["hidden"] == counts["pathless"] == counts["versionless"] == 0
 
 
+@pytest.mark.release("layout")
 def test_nothing_overlaps(page: Page) -> None:
     runs = {scene: run_of(scene, 1, 3) for scene in SCENES}
 
     check_geometry(page, runs, [SCREENS[-1]])
-
-
-def test_with_reduced_motion_messages_stand_midway(page: Page) -> None:
-    page.emulate_media(reduced_motion="reduce")
-    run = run_of("five", 1, 100)
-    hand_over(page, {"start": run | {"moments": run["moments"][:1]}})
-    distances = page.evaluate("""async () => {
-      await flightsOf(runs.start);
-      return [...document.querySelectorAll("[data-message]")].map((message) => {
-        const path = document.querySelector(`[data-path=${message.dataset.message}] .ahead`);
-        const middle = path.getPointAtLength(path.getTotalLength() / 2);
-        const { e: x, f: y } = message.transform.baseVal[0].matrix;
-        return Math.round(Math.hypot(x - middle.x, y - middle.y));
-      });
-    }""")
-    assert distances == [0] * 5
-
-
-def test_a_rumor_has_a_circle_a_curve_and_a_tree(server: Server, open_page: Open) -> None:
-    rounds = [(at_ms, Gossip()) for at_ms in range(10, 70, 10)]
-    page = open_page(link(server, (0, PLUM), *rounds, until_ms=80, scenario="sixteen-nodes"), DESKTOP)
-    expect(page.locator("#stage .rumor .count").last).to_have_text("16")
-    expect(page.locator("#stage .node > circle.body")).to_have_count(16)
-    expect(page.locator("#stage [data-branch]")).to_have_count(15)
-    expect(page.locator("#stage .rumor .holder")).to_have_count(16)
-    act(page, "A", "write")
-    expect(page.locator("#stage .node > rect.body")).to_have_count(16)

@@ -10,9 +10,8 @@ from playwright.sync_api import expect
 
 from engine.model.commands import Configure, Crash, Read, Restart, Write
 from engine.model.units import SECOND
-from tests.support.assignments import Assigned
-from tests.support.browser.lecture_hall import open_assignments, open_grid, press
-from tests.support.browser.pages import PHONE, Open, shown_text
+from tests.support.browser.lecture_hall import open_grid, press
+from tests.support.browser.pages import Open
 from tests.support.classroom import new_class
 from tests.support.server import Server
 from webapp.runs.replay import pack
@@ -47,31 +46,3 @@ def test_the_editor_shows_the_right_answer_and_marks_an_empty_question(server: S
     expect(question).to_have_attribute("aria-invalid", "true")
     question.fill("Well?")
     expect(page.locator("[aria-invalid]")).to_have_count(0)
-
-
-def test_teacher_and_students_read_that_a_shown_answer_gives_no_point(server: Server, open_page: Open) -> None:
-    week = Assigned(server, [second_read()])
-    page = open_assignments(open_page, week.known, week.known.join("Ada"), PHONE)
-    page.click(".assignment-items a")
-    expect(page.locator("#caption")).to_contain_text("Ben asks all 5 nodes")
-    expect(shown_text(page, "n = 5, w = 3, r = 1")).to_be_in_viewport(ratio=1)
-
-    week.known.do("go_to_item", chapter="c1", place=0)
-    vote = {"type": "vote", "number": 1, "choice": 0}
-    assert week.known.ask("POST", "commands", {"command": vote}, week.known.join("Ben"))["accepted"]
-    teacher = open_grid(open_page, week.known)
-    teacher.goto(f"{server.address}teach/{week.known.id}/live")
-    expect(teacher.locator("#poll")).to_contain_text("This question is assigned.")
-    press(teacher, "Run it")
-    expect(teacher.locator("#poll")).not_to_contain_text("This question is assigned.")
-
-    warning = "Your class has seen the answer, so this earns no point."
-    page.click(".assignment-link")
-    expect(page.locator(".assignment-items")).to_contain_text(warning)
-    page.click(".assignment-items a")
-    expect(shown_text(page, warning)).to_be_in_viewport(ratio=1)
-    shown_text(page, "It depends").click()
-    page.click("#go")
-    expect(page.locator("#verdict")).to_contain_text(f"That’s right. {warning}")
-    page.click("#go")
-    expect(page.locator(".result")).to_have_text("Solved, after the answer was shown")

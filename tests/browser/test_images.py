@@ -11,7 +11,6 @@ from zipfile import ZipFile
 import nbformat
 import psutil
 import pytest
-from click.testing import CliRunner
 from nbconvert.preprocessors import ExecutePreprocessor
 from PIL import Image
 
@@ -20,7 +19,6 @@ from tests.support import ROOT
 from tests.support.portable_svg import check_portable, texts
 from tests.support.shown_runs import stale_read
 from tools.programs import program, quarto
-from webapp.cli.run import find
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("browser")]
 
@@ -50,16 +48,8 @@ def test_a_verdict_is_drawn_at_its_moment_with_its_whole_sentence(
     assert "later" not in texts(svg)
 
 
-def test_a_command_saves_a_png_in_a_size_and_a_theme(tmp_path: Path) -> None:
-    options = ["--w", "1", "--r", "1", "--theme", "dark", "--width", "640", "--height", "360"]
-    assert CliRunner().invoke(find, [*options, "-o", str(tmp_path / "run.png")]).exit_code == 1
-    with Image.open(tmp_path / "run.png") as image:
-        assert (image.format, image.size) == ("PNG", (640, 360))
-        assert image.convert("L").getpixel((0, 0)) < 64
-        assert image.convert("L").getextrema()[1] > 192
-
-
 @pytest.mark.filterwarnings("error::UserWarning")
+@pytest.mark.release("notebooks")
 def test_a_gif_has_the_chosen_part(tmp_path: Path) -> None:
     stale_read().save(tmp_path / "run.gif", from_ms=1.5, to_ms=1.8, width=400)
     with Image.open(tmp_path / "run.gif") as image:

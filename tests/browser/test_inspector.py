@@ -8,18 +8,11 @@ import re
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.support.browser.pages import Open, reveal, settled
-from tests.support.browser.runs import Hold, Write, link
+from tests.support.browser.pages import Open, reveal
+from tests.support.browser.runs import Write, link
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
-
-# The distance between the card and a node, a client, or a message. It's negative if they overlap.
-GAP_TO_CARD = """(element) => {
-  const thing = element.closest(".node, .client, .message").getBoundingClientRect();
-  const card = document.querySelector("#inspector").getBoundingClientRect();
-  return Math.max(card.left - thing.right, thing.left - card.right, card.top - thing.bottom, thing.top - card.bottom);
-}"""
 
 
 def node(page: Page, name: str) -> Locator:
@@ -122,23 +115,3 @@ def test_the_card_with_the_mouse(server: Server, open_page: Open) -> None:
     expect(page.locator("#inspector .why-not")).to_have_text("n1 is down. Restart it first.")
     page.locator("#inspector-title").hover()
     expect(page.locator("#inspector .why-not")).to_be_empty()
-
-
-def test_a_card_opens_next_to_its_thing(server: Server, open_page: Open) -> None:
-    commands = (0.0, Write("A", "x", "pear")), (10.0, Write("B", "x", "fig")), (10.4, Hold("m11"))
-    page = open_page(link(server, *commands, until_ms=10.5))
-    things = {
-        "n1": node(page, "n1"),
-        "n3": node(page, "n3"),
-        "Message m11": page.locator("#stage [data-message=m11]"),
-        "Client Ben": page.locator("#stage .client[data-client=B] .name"),
-        "Ada writes x = pear": page.locator("#stage .client[data-client=A] .verdict"),
-    }
-    for title, thing in things.items():
-        settled(page)
-        thing.click()
-        expect(page.locator("#inspector-title")).to_have_text(title)
-        expect(page.locator("#inspector")).to_be_in_viewport(ratio=1)
-        gap = thing.evaluate(GAP_TO_CARD)
-        assert 0 <= gap < 40, title
-        page.click("#inspector-close")

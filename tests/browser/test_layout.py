@@ -213,7 +213,7 @@ def test_the_tickets(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
-@each([challenge.slug for challenge in BREAK], sample="beyond_repair")
+@each([challenge.slug for challenge in BREAK])
 def test_a_challenge_to_break(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"challenges/{name}")
     visitor.measure(page, "start")
@@ -268,7 +268,7 @@ def test_show_me(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
-@each([start.scenario.name for start in STARTS], sample="cassandra")
+@each([start.scenario.name for start in STARTS])
 def test_the_sandbox(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"scenario/{name}")
     live(page)

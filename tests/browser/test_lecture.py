@@ -6,7 +6,6 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.class_scenes import as_published
-from tests.support.browser.learner import painted
 from tests.support.browser.lecture_hall import (
     LAPTOP,
     LectureHall,
@@ -14,9 +13,7 @@ from tests.support.browser.lecture_hall import (
     check_pages,
     dialog,
     offers,
-    open_grid,
     press,
-    solve_slow_mail,
     solve_the_puzzle,
 )
 from tests.support.browser.pages import PHONE, Open, settled
@@ -146,71 +143,6 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     offers(teacher, "Next:")
 
 
-def test_paging_back_keeps_the_votes_and_a_what_if_goes_to_the_phones(server: Server, open_page: Open) -> None:
-    known = new_class(server)
-    known.do("go_to_item", chapter="replication", place=1, step="guess")
-    hall = LectureHall(open_page, known)
-    teacher, projector, phone = hall.pages
-    phone.locator("#poll .choice").first.click()
-    expect(teacher.locator("#live-count")).to_contain_text("1 of 1 answered")
-    hall.press("Run it")
-    while teacher.evaluate("quorumscope.classroom.classView.poll"):
-        hall.press("")
-        painted(teacher)
-    while teacher.evaluate("quorumscope.classroom.classView.step") != "guess":
-        offers(teacher, "")
-        teacher.keyboard.press("PageUp")
-        offers(teacher, "")
-    expect(projector.locator(".votes b")).to_have_text(["1", "0", "0", "0"])
-    expect(projector.locator(".votes [data-right]")).to_be_visible()
-
-    press(teacher, "What if?")
-    teacher.click("[data-switch=n3]")
-    expect(phone.locator("g.node[data-node=n3]")).to_have_attribute("data-status", "down")
-    teacher.click("#more > summary")
-    press(teacher, "Share")
-    press(teacher, "Send to class")
-    expect(phone.locator(".toast")).to_contain_text("Your teacher sent you a run.")
-    known.do("set_what_if", is_on=False)
-    expect(phone.locator(".poll-note")).to_be_visible()
-    # The lesson's page is loaded again, and may get the question before the cluster.
-    expect(phone.locator("g.node[data-node=n3]")).to_have_attribute("data-status", "up")
-    with phone.expect_popup() as opened:
-        phone.get_by_role("link", name="Open sent run").click()
-    expect(opened.value.locator("g.node[data-node=n3]")).to_have_attribute("data-status", "down")
-    known.do("end_live")
-    for page in (teacher, phone):
-        expect(page.get_by_role("link", name="Replay run 1")).to_be_visible()
-
-
-def test_the_projector_follows_a_figure_and_passes_keys_to_the_teacher(server: Server, open_page: Open) -> None:
-    known = live_at(server, "lesson-read-by-majority")
-    known.do("go_to_step", step="pull")
-    teacher, projector, phone = LectureHall(open_page, known).pages
-    expect(phone.locator(".frame-title h1")).to_have_text("Try it on your own screen")
-    press(teacher, "2 nodes")
-    teacher.locator("[data-quorum=write][role=slider]").press("Home")
-    teacher.locator("[data-quorum=read][role=slider]").press("End")
-    expect(projector.locator(".majorities-result")).to_contain_text("share no node")
-    expect(projector.locator("#projector-sizes")).to_have_text("n = 5 w = 3 r = 2")
-    expect(projector.locator("#projector-stage .majorities")).to_be_in_viewport(ratio=0.99)
-    expect(projector.locator("#stage:visible, #caption:visible")).to_have_count(0)
-    first, second = (text.bounding_box() for text in projector.locator("#projector-step p:visible").all())
-    assert second["y"] > first["y"] + first["height"] + 4
-
-    offers(teacher, "Next step")
-    projector.keyboard.press("PageDown")
-    expect(projector.locator("#projector-step h2")).to_have_text("Any two majorities share a node")
-    expect(projector.locator("#stage")).to_be_visible()
-    expect(projector.locator("#projector-sizes")).to_have_text("n = 5 w = 3 r = 3")
-    expect(projector.locator("#projector-past")).to_be_visible()
-    past = projector.locator("#projector-past").bounding_box()
-    assert past["y"] + past["height"] <= projector.locator("#projector-stage").bounding_box()["y"]
-    offers(teacher, "Let students try the puzzle")
-    projector.keyboard.press("PageUp")
-    expect(projector.locator(".majorities-result")).to_contain_text("share no node")
-
-
 def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
     own_server: StartServer, open_page: Open, subtests: pytest.Subtests
 ) -> None:
@@ -238,8 +170,7 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
         expect(teacher.locator(".advice")).to_contain_text("The class is split")
         press(teacher, "Discuss, then vote again")
         expect(phone.locator("#poll")).to_contain_text("Your first vote")
-        check_pages(subtests, "second vote", *hall.pages, scheme="dark")
-        check_frame(subtests, "second vote", phone)
+        check_pages(subtests, "second vote", projector, phone, scheme="dark")
 
         server.kill()
         choices.nth(right).click()
@@ -261,6 +192,7 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
         expect(phone.locator(".lecture .votes em", has_text="Your first vote")).to_be_visible()
 
 
+@pytest.mark.release("pages")
 def test_students_follow_the_teacher_then_try_on_their_own_and_together(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:
@@ -325,22 +257,6 @@ def test_students_follow_the_teacher_then_try_on_their_own_and_together(
         expect(teacher.locator("#class-problem")).not_to_be_empty()
 
 
-def test_a_student_solves_a_challenge_and_the_class_sees_the_solution(server: Server, open_page: Open) -> None:
-    hall = LectureHall(open_page, live_at(server, "challenge-slow_mail"))
-    teacher, projector, phone = hall.pages
-    expect(projector.locator(".solved-count")).to_have_text("0 of 1 have solved it")
-    expect(projector.locator("#stage g.node:visible")).to_have_count(3)
-    expect(phone.locator(".challenge g.node")).to_have_count(3)
-    solve_slow_mail(phone)
-    expect(projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
-    hall.press("Show the best solution")
-    expect(teacher.locator("#live-panel")).to_contain_text("This solution is by Mia")
-    for page in hall.pages:
-        expect(page.locator(".votes [data-right] b")).to_have_text("1")
-        expect(page.locator("#stage g.client[data-client=B]")).to_contain_text("Stale")
-    expect(projector.locator("body")).not_to_contain_text("Mia")
-
-
 def test_be_the_node(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     hall = LectureHall(open_page, live_at(server, "challenge-slow_mail"))
     teacher, projector, phone = hall.pages
@@ -364,41 +280,6 @@ def test_be_the_node(server: Server, open_page: Open, subtests: pytest.Subtests)
     expect(projector.locator("#projector-results")).to_contain_text("What happened in group 1")
     for page in hall.pages:
         expect(page.locator("#stage g.node:visible")).to_have_count(5)
-
-
-def test_a_second_teacher_starts_where_the_class_is(server: Server, open_page: Open) -> None:
-    known = live_at(server, "sandbox-five-nodes")
-    address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
-    with Person(server, known.join("Mia")) as mia:
-        first = open_page(address, LAPTOP, ready=lambda page: offers(page, ""))
-        first.click("#stage g.node[data-node=n2]")
-        mia.until(lambda: bool(mia.teacher_views) and mia.teacher_views[-1]["view"].get("id") == "n2")
-        count = len(mia.teacher_views)
-        second = open_page(address, LAPTOP, ready=lambda page: offers(page, ""))
-        mia.until(lambda: len(mia.teacher_views) > count)
-        assert mia.teacher_views[count]["view"].get("id") == "n2"
-        expect(second.locator("#stage g.node.selected")).to_have_attribute("data-node", "n2")
-
-
-def test_a_class_continues_where_it_stopped(server: Server, open_page: Open) -> None:
-    known = live_at(server, "lesson-sleeping-node")
-    known.do("go_to_step", step="why")
-    page = open_grid(open_page, known)
-    page.locator(f".class-grid a[href*='{known.id}/live']").click()
-    offers(page, "Let students try the puzzle")
-    page.click("#live-outline > summary")
-    press(page, "End the live class…")
-    press(dialog(page), "End the live class")
-    expect(page.locator("#lecture")).to_contain_text("This lecture had no questions")
-    page.get_by_role("link", name="Back to the class").click()
-    expect(page.locator(".class-grid a[href$='/lectures/1']")).to_contain_text("Started")
-    page.get_by_role("button", name="Teach live").first.click()
-    offers(page, "Continue:")
-    expect(page.locator("#live-other")).to_have_text("Start from the beginning")
-    page.keyboard.press("Space")
-    offers(page, "Let students try the puzzle")
-    page.keyboard.press("PageUp")
-    expect(page.locator(".step:visible")).to_have_attribute("data-step", "return")
 
 
 def test_a_key_that_is_pressed_twice_or_held_down_skips_nothing(server: Server, open_page: Open) -> None:

@@ -73,8 +73,9 @@ def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, s
 
 @pytest.mark.parametrize(
     ("slug", "screen"),
-    [("five-masters", "phone"), pytest.param("one-leader", "desktop", marks=pytest.mark.release("lessons"))],
+    [("five-masters", "phone"), ("one-leader", "desktop")],
 )
+@pytest.mark.release("lessons")
 def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen: str) -> None:
     learner = learn(slug, screen, Keys if screen == "desktop" else Mouse)
     for step in learner.steps:

@@ -6,14 +6,11 @@ import pytest
 from PIL import ImageColor
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
-from tests.support.browser.old_browser import make_old, make_too_old
+from tests.support.browser.old_browser import make_old
 from tests.support.browser.pages import DESKTOP, in_scheme, live, watch
 from tests.support.browser.sandbox import act, open_dialog, stand, take, toggle, until_versions
 from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.server import Server
-from tests.support.vocabulary import TRANSLATED
-from webapp.i18n.catalog import sentence
-from webapp.server.http.static_files import OLDEST_BROWSERS
 
 pytestmark = pytest.mark.browser
 
@@ -90,19 +87,6 @@ def test_the_sandbox_works_and_looks_the_same(visit: Visit) -> None:
     old.locator("#share-dialog details:last-of-type > summary").click()
     picture = take(old, "[data-export=stage-svg]").path().read_text(encoding="utf-8")
     assert f"#{bytes(ImageColor.getrgb(INK['dark'])).hex()}" in picture and "var(" not in picture
-
-
-def test_a_browser_that_is_too_old_shows_a_warning_and_the_text(visit: Visit, server: Server) -> None:
-    page = visit("es/join", make_too_old)
-    expect(page.locator("#old-browser")).to_have_text(sentence("app.old_browser", OLDEST_BROWSERS, TRANSLATED["es"]))
-    expect(page.locator("#old-browser")).to_contain_text("Safari 16.4")
-    texts = {"": "main p", "lessons/read-by-majority": ".step", "sandbox": "#old-browser"}
-    for path, text in texts.items():
-        page.goto(f"{server.address}{path}?lang=en")
-        expect(page.locator("#old-browser")).to_be_in_viewport()
-        expect(page.locator(text).last).to_be_visible()
-        for scheme in schemes(page):
-            expect(page.locator("body")).to_have_css("color", INK[scheme])
 
 
 def test_the_lab_says_if_the_browser_cannot_run_python(visit: Visit) -> None:

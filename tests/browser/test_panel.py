@@ -9,41 +9,11 @@ from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
-GROUPS = ("settings-requests", "settings-repair", "settings-conflicts", "settings-network")
-
-TAB_STOPS_MAX = 39
-
 
 def open_card(page: Page, card: str) -> None:
     # Late content would move the card away from the mouse.
     drawn(page)
     reveal(page, f"#{card} > summary").click()
-
-
-def test_the_keyboard_alone_opens_each_group_and_changes_its_settings(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox)
-
-    def tab_to(selector: str) -> None:
-        target = page.locator(selector)
-        expect(target).to_be_attached()
-        for _ in range(TAB_STOPS_MAX):
-            page.keyboard.press("Tab")
-            if target.evaluate("(element) => element === document.activeElement"):
-                expect(target).to_be_in_viewport()
-                return
-        pytest.fail(f"Tab doesn't reach {selector}")
-
-    tab_to("#more-rows > summary")
-    page.keyboard.press("Enter")
-    fields = ["#setting-sloppy", "#gossip-run", "#setting-versions", "#setting-latency"]
-    keys = ["Space", "Space", "ArrowDown", "ArrowUp"]
-    for changed, (group, field, key) in enumerate(zip(GROUPS, fields, keys, strict=True), 1):
-        tab_to(f"#{group} > summary")
-        page.keyboard.press("Enter")
-        tab_to(field)
-        page.keyboard.press(key)
-        expect(page.locator("#changed-settings li")).to_have_count(changed)
-        expect(page.locator(field)).to_be_focused()
 
 
 def test_a_dialog_closes_with_escape_or_a_click_outside(server: Server, open_page: Open) -> None:

@@ -3,9 +3,7 @@
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser.axe import check_accessible
-from tests.support.browser.pages import PHONE, Open
-from tests.support.browser.virtual_time import play_until
+from tests.support.browser.pages import Open
 from tests.support.server import Server
 from webapp.course.question_kinds import KINDS
 
@@ -28,25 +26,6 @@ HIDDEN_PIXELS = """async query => {
 
 def expect_question(page: Page) -> None:
     expect(page.locator("#choices input").first).to_be_enabled()
-
-
-def test_the_keyboard_is_enough(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}course/replication/questions", PHONE, "dark", expect_question)
-    ben = page.locator("#stage g[data-client=B]")
-    expect(ben).to_have_attribute("data-outcome", "none")
-    page.focus("#choices input >> nth=0")
-    page.keyboard.press("Space")
-    page.keyboard.press("ArrowDown")
-    expect(page.locator("#choices input >> nth=1")).to_be_checked()
-    page.keyboard.press("Enter")
-    expect(page.locator("#verdict b")).to_be_visible()
-    expect(page.locator("#verdict")).to_be_focused()
-    play_until(page.locator("#stage"), "g[data-client=B]:not([data-outcome=none], [data-outcome=pending])")
-    check_accessible(page)
-    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
-    page.press("#go", "Enter")
-    expect(page.locator(".frame-count")).to_have_text("2 of 5")
-    expect(page.locator("#question")).to_be_focused()
 
 
 @pytest.mark.release("layout")

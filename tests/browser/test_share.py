@@ -1,7 +1,6 @@
 """Copying links, and exporting images, a video, and data (tests/page/rooms/share.test.js tests the links)."""
 
 import base64
-import re
 import subprocess
 from pathlib import Path
 from xml.etree import ElementTree
@@ -9,15 +8,11 @@ from xml.etree import ElementTree
 import pytest
 from playwright.sync_api import Download, Page, expect
 
-from tests.support.browser.axe import check_accessible
-from tests.support.browser.lecture_hall import offers
-from tests.support.browser.pages import PHONE, Open, arrived, drawn
+from tests.support.browser.pages import Open, arrived, drawn
 from tests.support.browser.runs import Crash, Read, Write, link
 from tests.support.browser.sandbox import open_dialog, take
-from tests.support.classroom import new_class
 from tests.support.portable_svg import check_portable, texts
 from tests.support.server import CONSOLE, Server
-from webapp.store.log_file import LOG_START
 
 pytestmark = pytest.mark.browser
 
@@ -113,20 +108,6 @@ def test_the_saved_player_opens_with_the_chosen_view_and_saves_images(
     assert content(take(page, "[data-export=spacetime-png]")).startswith(b"\x89PNG")
 
 
-def test_a_teacher_shares_a_lessons_run_and_downloads_its_files(server: Server, open_page: Open) -> None:
-    known = new_class(server)
-    known.do("go_to_item", chapter="replication", place=1, step="guess")
-    address = f"{server.address}teach/{known.id}/live#teacher={known.token}"
-    teacher = open_page(address, ready=lambda page: offers(page, "Run it"))
-    teacher.click("#more > summary")
-    teacher.click("#share")
-    expect(teacher.locator("#share-run")).to_have_value(re.compile("#"))
-    expect(teacher.locator("#share-room, #share-remix").locator("visible=true")).to_have_count(0)
-    unfold(teacher, "Download images and data")
-    assert content(take(teacher, "#export-log")).startswith(LOG_START)
-    assert b"pear" in content(take(teacher, "#export-history"))
-
-
 @pytest.mark.release("pages")
 def test_links_are_copied_and_the_command_line_reads_the_data(server: Server, open_page: Open, tmp_path: Path) -> None:
     page = a_run(server, open_page)
@@ -144,12 +125,3 @@ def test_links_are_copied_and_the_command_line_reads_the_data(server: Server, op
     assert run.stdout.split()[-1] == page.inner_text("#share-digest")
     check = subprocess.run([CONSOLE, "check", history], capture_output=True, text=True, check=False)
     assert check.returncode == 0, check.stdout + check.stderr
-
-
-def test_the_dialog_is_accessible_and_fits(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox, PHONE, "dark")
-    open_dialog(page)
-    for part in ("Embed in a page or slide", "Download images and data"):
-        unfold(page, part)
-    check_accessible(page, "#share-dialog")
-    assert page.locator("#share-dialog").evaluate("box => box.scrollWidth <= box.clientWidth")

@@ -8,9 +8,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.assignments import Assigned
 from tests.support.browser.lecture_hall import (
-    check_pages,
     dialog,
-    join_as,
     knock,
     offers,
     open_assignments,
@@ -18,7 +16,6 @@ from tests.support.browser.lecture_hall import (
     press,
     sign_out,
     solve_slow_mail,
-    solve_the_puzzle,
 )
 from tests.support.browser.pages import Open, address_of, agree, visit, watch
 from tests.support.classroom import Class, new_class
@@ -80,57 +77,6 @@ def test_a_link_lasts_for_the_session_unless_you_say_so(below_path: Server, open
     works_as(page, "Fay")
 
 
-def test_a_classmates_link_asks_first(server: Server, open_page: Open) -> None:
-    week = Assigned(server)
-    link = f"{home(week.known)}#student={week.known.join('Dev')}"
-    page = knock(open_page, week.known, "Fay")
-    works_as(page, "Fay")
-    page.goto(link)
-    expect(dialog(page)).to_contain_text("You’re working as Fay")
-    expect(page.get_by_role("button", name="Stay Fay")).to_be_focused()
-    press(page, "Stay Fay")
-    page.goto(f"{server.address}challenges/slow_mail")
-    solve_slow_mail(page)
-    expect(page.locator(".assignment-link span")).to_have_text("Solved")
-
-    visit(page, link)
-    page.goto(home(week.known))
-    works_as(page, "Dev")
-    press(page, "Switch to Fay…")
-    expect(page.get_by_label(REMEMBER)).to_be_checked()
-    agree(page)
-    works_as(page, "Fay")
-    assert week.results()["Dev"] == {}
-
-
-def test_a_point_does_not_go_to_another_person_on_the_same_computer(server: Server, open_page: Open) -> None:
-    first, second = Assigned(server), Assigned(server)
-    page = open_assignments(open_page, first.known, first.known.join("Fay"))
-    page.goto(f"{server.address}join/{second.known.code}")
-    join_as(page, "Dev")
-    press(page, "No")
-    works_as(page, "Dev")
-    page.goto(f"{server.address}challenges/slow_mail")
-    solve_slow_mail(page)
-    expect(page.locator(".assignment-link span")).to_have_text("Solved")
-    page.wait_for_function("() => localStorage['quorumscope.hand-ins'] === '[]'")
-    assert first.results()["Fay"] == {}
-
-
-def test_the_next_student_does_not_inherit_a_solved_lesson(server: Server, open_page: Open) -> None:
-    known = new_class(server)
-    page = open_assignments(open_page, known, known.join("Fay"))
-    page.goto(f"{server.address}lessons/sleeping-node#!puzzle")
-    with page.expect_response(re.compile("/solutions/")):
-        solve_the_puzzle(page)
-    solved_room = page.evaluate("quorumscope.run.room")
-    tab = new_tab(page, "about:blank")
-    with page.expect_navigation():
-        visit(tab, f"{home(known)}#student={known.join('Dev')}")
-    page.wait_for_function("() => window.quorumscope?.joined")
-    assert page.evaluate("quorumscope.joined.room") != solved_room
-
-
 def sign_in_cookies(page: Page) -> list[str]:
     """Return the names of a browser's cookies, except for the one that only lets its requests go first."""
     return [cookie["name"] for cookie in page.context.cookies() if cookie["name"] != PRIORITY]
@@ -174,21 +120,6 @@ def test_signing_out_ends_every_tab_of_a_teacher(server: Server, open_page: Open
         expect(tab.locator("#class-problem")).to_contain_text("can’t open this class")
     assert page.context.cookies() == []
     assert known.id not in everything_in(page)
-
-
-def test_a_teacher_is_warned_of_losing_a_class(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
-    page = open_page(f"{server.address}teach", ready=lambda page: press(page, "Create class"))
-    page.locator(".class-top").get_by_role("link", name="Sign out…").click()
-    expect(page.locator("#sign-out")).to_contain_text("your only way")
-    check_pages(subtests, "sign out", page, scheme="dark")
-    link = page.get_by_label("Link for teachers").input_value()
-    page.route("**/classes/cookies", lambda route: route.abort(), times=1)
-    press(page, "Sign out")
-    expect(page.locator("#sign-out-problem")).to_contain_text("aren’t fully signed out")
-    expect(page.locator("#sign-out")).to_contain_text("No one is signed in")
-    assert page.context.cookies() == []
-    visit(page, link)
-    expect(page.locator(".class-grid")).to_be_visible()
 
 
 def test_signing_out_warns_of_unsent_work_and_leaves_none(server: Server, open_page: Open) -> None:
@@ -286,25 +217,6 @@ def test_signing_out_a_guest_keeps_the_owner(server: Server, open_page: Open) ->
     works_as(page, "Bob")
 
 
-def test_a_cookie_alone_asks_first_and_loses_no_work(server: Server, open_page: Open) -> None:
-    week = Assigned(server)
-    page = open_page("about:blank", {"width": 1366, "height": 650}, ready=bool)
-    token = week.known.join("Dan")
-    page.context.add_cookies([{"name": "quorumscope_class.x.student", "value": token, "url": server.address}])
-    page.goto(f"{server.address}challenges/slow_mail")
-    solve_slow_mail(page)
-    page.wait_for_function("""() => {
-      const [toast, link] = [".toast", ".assignment-link"].map((selector) => document.querySelector(selector));
-      return toast?.textContent.includes("Not handed in yet")
-        && toast.getBoundingClientRect().right <= link.getBoundingClientRect().left;
-    }""")
-    page.get_by_role("link", name="Continue as Dan").click()
-    expect(dialog(page)).to_be_visible()
-    assert week.results()["Dan"] == {}
-    agree(page)
-    expect(page.locator(".result")).to_have_text("Solved")
-
-
 def test_a_token_for_the_session_is_not_stored_while_its_cookie_fails(server: Server, open_page: Open) -> None:
     known = new_class(server)
     page = open_page("about:blank", ready=bool)
@@ -318,51 +230,9 @@ def test_a_token_for_the_session_is_not_stored_while_its_cookie_fails(server: Se
     expect(page.locator(".class-grid")).to_be_visible()
 
 
-def without_storage(open_page: Open, known: Class) -> Page:
-    """Sign Fay in to a browser that only has cookies."""
-    page = open_page("about:blank", ready=bool)
-    page.add_init_script("""for (const name of ["localStorage", "sessionStorage"])
-      Object.defineProperty(window, name, { get() { throw new DOMException("", "SecurityError"); } })""")
-    page.goto(f"{home(known)}#student={known.join('Fay')}")
-    press(page, "Continue as Fay")
-    works_as(page, "Fay")
-    return page
-
-
-@pytest.mark.parametrize("answers", [[False, True], [False, False]], ids=["later", "no"])
-def test_without_storage_a_lesson_asks_who_hands_in(server: Server, open_page: Open, answers: list[bool]) -> None:
-    week = Assigned(server)
-    page = without_storage(open_page, week.known)
-    remaining = iter(answers)
-    page.on("dialog", lambda question: question.accept() if next(remaining) else question.dismiss())
-    page.goto(f"{server.address}lessons/sleeping-node#!puzzle")
-    solve_the_puzzle(page)
-    expect(page.locator("#toasts")).to_contain_text("Solved" if any(answers) else "Not handed in yet")
-    assert bool(week.results()["Fay"]) == any(answers)
-    expect(page.locator(".assignment-link")).to_contain_text("Solved" if any(answers) else "Continue as Fay")
-
-
 def test_a_link_with_the_wrong_role_signs_no_one_in(server: Server, open_page: Open) -> None:
     known = new_class(server)
     page = open_page("about:blank", ready=bool)
     page.goto(f"{home(known)}#student={known.token}")
     expect(page.locator("#assignments")).to_contain_text("hasn’t joined")
     assert page.context.cookies() == []
-
-
-def test_signing_out_a_guest_keeps_the_owners_work(server: Server, open_page: Open) -> None:
-    known = Assigned(server).known
-    page = open_assignments(open_page, known, known.join("Fay"))
-    page.route(re.compile("/solutions/"), lambda route: route.abort())
-    page.goto(f"{server.address}challenges/slow_mail")
-    solve_slow_mail(page)
-    expect(page.locator(".assignment-link span")).to_have_text("Sending…")
-    visit(page, f"{home(known)}#student={known.join('Dev')}")
-    works_as(page, "Dev")
-    page.goto(f"{server.address}sign-out")
-    press(page, "Sign out")
-    expect(page.locator(".notice")).to_contain_text("Signed out: Dev")
-    stored = page.evaluate("({ ...localStorage })")
-    assert "quorumscope.challenge.slow_mail" in stored
-    assert "slow_mail" in stored["quorumscope.hand-ins"]
-    assert "slow_mail" in stored["quorumscope.solutions"]

@@ -13,6 +13,7 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 
+@pytest.mark.release("pages")
 def test_a_sandbox_a_lesson_and_a_class_below_a_path(below_path: Server, open_page: Open) -> None:
     own = re.escape(below_path.address)
     errors: list[str] = []

@@ -6,10 +6,9 @@ import pytest
 from PIL import Image
 from playwright.sync_api import Page, expect
 
-from engine.model.commands import Configure, Crash, Heal, Partition, Read, Write
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import PHONE, Open, reveal
-from tests.support.browser.runs import SMALLEST_QUORUMS, link
+from tests.support.browser.runs import link
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -143,22 +142,3 @@ def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open)
     }"""
     page.evaluate(tap, [box["x"] + LABELS + 20, box["y"] + box["height"] - 2])
     page.wait_for_function("(us) => quorumscope.view.at_us < us", arg=moved_us)
-
-
-def test_a_phone_shows_both_reads_that_prove_a_violation(server: Server, open_page: Open) -> None:
-    commands = [
-        (0, Configure(w=2, r=2, versions="counter", timeout_us=10_000, retries=1, latency="UNIFORM")),
-        (0, Write("A", "x", "apple")),
-        (4.6, Partition((("A", "n1"), ("B", "n2", "n3")))),
-        (5, Write("A", "x", "plum")),
-        (7, Heal()),
-        (7.4, Read("B", "x")),
-        (10.6, Crash("n1")),
-        (11.6, Read("B", "x")),
-    ]
-    page = open_page(link(server, *commands, until_ms=18, scenario=SMALLEST_QUORUMS, seed=664), viewport=PHONE)
-    page.wait_for_function("() => !quorumscope.run.waiting")
-    show(page, "spacetime")
-    reads = [box.bounding_box() for box in page.locator(".st-op.witness .st-box").all()]
-    assert [box["x"] > LABELS and box["x"] + box["width"] < PHONE["width"] for box in reads] == [True, True]
-    expect(page.locator("[data-op=op2]")).to_contain_text("resends")

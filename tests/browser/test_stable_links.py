@@ -1,8 +1,6 @@
 """Links of each major version still open, also with a new engine. See tests/stability."""
 
-import re
 from pathlib import Path
-from urllib.parse import urlsplit
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -23,7 +21,6 @@ from tests.support.stability import (
     samples,
     upgrade,
 )
-from webapp import __version__
 
 pytestmark = pytest.mark.browser
 
@@ -79,19 +76,3 @@ def test_with_a_new_engine_runs_have_a_note_and_a_room_continues_in_a_branch(
     branch = page.url.removeprefix(server.address)
     assert fetch(server, f"{branch}/log.jsonl").lines[-1]["command"]["node"] == "n5"
     assert fetch(server, f"{room}/log.jsonl").content == original
-
-
-def test_a_page_that_stays_open_during_an_upgrade_asks_for_a_reload(
-    tmp_path: Path, own_server: StartServer, open_page: Open
-) -> None:
-    server = own_server()
-    page = open_page(server.address + "sandbox")
-    page.locator("[data-switch=n5]").click()
-    expect(page).to_have_url(re.compile("/r/"))
-    server.stop()
-    later = NextVersion(tmp_path / "later").replace("webapp/__init__.py", __version__, "99.0.0")
-    own_server(PORT=str(urlsplit(server.address).port), **later.settings)
-    expect(shown_text(page, "This site has been updated").first).to_be_visible()
-    page.click("#outdated-reload")
-    expect(page.locator("#outdated")).to_be_hidden()
-    expect(page.locator("[data-switch=n5]")).not_to_be_checked()

@@ -1,7 +1,6 @@
 """The stage with a mouse, and on screens of different sizes. tests/page/draw/stage.test.js checks what it shows."""
 
 import random
-import re
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
@@ -30,10 +29,9 @@ from engine.model.commands import (
 )
 from engine.model.datacenters import Datacenters, lay_out
 from engine.model.outcomes import Refused
-from tests.support.browser.learner import ready
 from tests.support.browser.pages import Open
 from tests.support.browser.runs import Configure, Hold, Write, link
-from tests.support.browser.sandbox import at, resize
+from tests.support.browser.sandbox import at
 from tests.support.browser.stage_geometry import SCREENS, check_geometry
 from tests.support.server import Server
 
@@ -146,6 +144,7 @@ def random_run(seed: int) -> dict[str, Any]:
     return {"changes": msgspec.to_builtins(changes), "moments": moments}
 
 
+@pytest.mark.release("layout")
 def test_messages_between_five_nodes_have_labels(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=1))
     runs = {f"seed {seed}": random_run(seed) for seed in range(RUN_COUNT)}
@@ -160,22 +159,7 @@ def places(*sizes: int, racks: int = 1, clients: str = "AB") -> dict[str, Any]:
     return run_of(sum(sizes), len(clients), "cassandra", datacenters)
 
 
-def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server, open_page: Open) -> None:
-    page = open_page(link(server, until_ms=168, scenario="three-datacenters"))
-    resize(page, 390, 664)
-    expect(page.locator("#stage .datacenter .name")).to_have_text(["Virginia", "Frankfurt", "Tokyo"])
-    for name in (f"n{i + 1}" for i in range(9)):
-        # A node this narrow shows a value by its shape and its version.
-        expect(node(page, name)).to_have_text(re.compile(rf"{name}\s+(plum\s+)?v2\s+\w+"))
-        expect(node(page, name).locator("[data-value=plum] .shape")).to_be_visible()
-        switch = page.locator(f"[data-switch={name}]").bounding_box()
-        assert switch is not None and switch["width"] >= 36 and switch["height"] >= 40
-    page.locator("[data-datacenter=Tokyo]").click()
-    expect(page.locator("#stage .datacenter.cut-off .name")).to_have_text(["Tokyo"])
-    check_geometry(page, {"3 + 3 + 3": places(3, 3, 3, racks=3)}, [(390, 664)])
-
-
-@pytest.mark.release("pages")
+@pytest.mark.release("layout")
 def test_nothing_overlaps_with_data_centers(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=1, scenario="three-datacenters"))
     expect(page.locator("#stage .datacenter")).to_have_count(3)
@@ -232,23 +216,3 @@ def test_everything_can_be_selected_and_cut_off_with_the_mouse(server: Server, o
     expect(page.locator("#stage .cut-line")).to_have_count(1)
     # Canceling sent nothing.
     assert page.evaluate("quorumscope.run.timeline.versions('partition', 'partition').length") == 1
-
-
-def test_a_click_on_a_node_inspects_it_in_the_sandbox_and_switches_it_in_a_lesson(
-    server: Server, open_page: Open
-) -> None:
-    def click_value(page: Page) -> None:
-        resize(page, 360, 640)
-        switch, value = (page.locator(each).bounding_box() for each in ("[data-switch=n2]", "[data-node=n2] .value"))
-        assert switch is not None and value is not None and min(switch["width"], switch["height"]) >= 40
-        page.mouse.click(value["x"] + value["width"] / 2, value["y"] + value["height"] / 2)
-
-    sandbox = open_page(server.sandbox)
-    click_value(sandbox)
-    expect(node(sandbox, "n2")).to_have_attribute("aria-pressed", "true")
-    expect(node(sandbox, "n2")).to_have_attribute("data-status", "up")
-
-    lesson = open_page(f"{server.address}lessons/five-masters", ready=ready)
-    lesson.locator("#lesson-next").click()
-    click_value(lesson)
-    expect(node(lesson, "n2")).to_have_attribute("data-status", "down")

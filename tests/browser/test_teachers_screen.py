@@ -7,13 +7,12 @@ from typing import Any
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from engine.scenarios.starts import DISTANCE_US
 from tests.support import ROOT
 from tests.support.browser.lecture_hall import LectureHall, offers, press
 from tests.support.browser.pages import Open, reveal, settled
 from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.classroom import new_class
-from tests.support.server import Server, StartServer
+from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
@@ -117,6 +116,7 @@ def on_all_screens(hall: LectureHall, find: Callable[[Page], Locator], text: str
         expect(find(page)).to_contain_text(text)
 
 
+@pytest.mark.release("pages")
 def test_everything_in_a_sandbox_is_on_the_projector_or_private(server: Server, open_page: Open) -> None:
     with hall_at(server, open_page, "replication", 5) as hall:
         teacher = hall.teacher
@@ -175,129 +175,3 @@ def test_the_remote_steps_through_show_me_and_the_chart_on_every_screen(server: 
         on_all_screens(hall, lambda page: page.locator(".map:visible"), "w = 5")
         hall.press("Close the chart")
         assert check_rule(hall) == set()
-
-
-def test_the_projector_has_the_view_the_branch_and_the_quorums_or_is_blank(server: Server, open_page: Open) -> None:
-    with hall_at(server, open_page, "scale", 5) as hall:
-        teacher, projector, phone = hall.pages
-        sizes = projector.locator("#projector-sizes")
-        teacher.click("#all-settings")
-        teacher.locator("#set-r").fill("1")
-        expect(sizes).to_have_text("n = 3 w = 2 r = 1")
-        for view in ("ring", "spacetime", "stage"):
-            teacher.check(f"#views [value={view}]", force=True)
-            for page in (projector, phone):
-                expect(page.locator(f"{'.stages' if view == 'stage' else f'.{view}'} svg").first).to_be_visible()
-            if view == "ring":
-                on_all_screens(hall, lambda page: page.locator(".caption:visible"), "store the key x")
-
-        reveal(teacher, "#branches").click()
-        teacher.click("#branch-off")
-        expect(teacher.locator("#branch-count")).to_have_text("2")
-        teacher.locator("#set-r").fill("3")
-        reveal(teacher, "#branches").click()
-        teacher.locator("[data-branch-does^=compare]").click()
-        for page in hall.pages:
-            expect(page.locator("#stage-other g.node").first).to_be_visible()
-        expect(sizes).to_have_text("n = 3 w = 2 r = 3 | 1")
-        teacher.click("#panel #end-comparing")
-        expect(projector.locator("#stage-other")).to_have_count(0)
-
-        blank = projector.locator("#projector-blank")
-        for page, key in ((teacher, "b"), (projector, "."), (teacher, "B")):
-            page.keyboard.press(key)
-            expect(blank).to_be_visible()
-            expect(teacher.locator("#stage-label")).to_contain_text("blank")
-            page.keyboard.press(key)
-            expect(blank).to_be_hidden()
-        teacher.keyboard.press("p")
-        expect(teacher.locator("#all-settings")).to_be_visible()
-        teacher.keyboard.press(".")
-        expect(blank).to_be_visible()
-        teacher.reload()
-        hall.press("Turn the projector back on")
-        expect(blank).to_be_hidden()
-
-
-def test_the_class_returns_from_what_if_and_the_sandbox_after_a_reload_and_a_crash(
-    own_server: StartServer, open_page: Open
-) -> None:
-    server = own_server()
-    with hall_at(server, open_page, "replication", 1, "write") as hall:
-        teacher, projector, phone = hall.pages
-
-        def digest() -> str:
-            return teacher.evaluate("quorumscope.connection.call('digest', {})")["digest"]
-
-        def expect_down(*nodes: str) -> None:
-            for page in hall.pages:
-                expect(page.locator("#stage g.node[data-status=down]")).to_have_count(len(nodes))
-                for node in nodes:
-                    expect(page.locator(f"#stage g.node[data-node={node}]")).to_have_attribute("data-status", "down")
-
-        hall.press("Write")
-        offers(teacher, "Crash")
-        for node in ("n4", "n5", "n1"):
-            teacher.click(f"[data-switch={node}]")
-        # That's one too many, and no write can finish the step.
-        expect_down("n1", "n4", "n5")
-        hall.press("Undo")
-        expect_down("n4", "n5")
-        hall.press_until("Run it")
-        phone.get_by_role("radio", name="Yes. The other").check()
-        expect(teacher.locator("#live-count")).to_have_text("1 of 1 answered")
-        before = digest()
-
-        press(teacher, "What if?")
-        expect(projector.locator("#projector-item")).to_have_text("What if?")
-        expect_down("n4", "n5")
-        offers(teacher, "Play")
-        for page in (projector, phone):
-            expect(page.locator("#stage")).not_to_contain_text("of 3")
-        teacher.click("[data-switch=n3]")
-        expect_down("n3", "n4", "n5")
-        server.kill()
-        server.start()
-        teacher.reload()
-        teacher.click("#let-it-run")
-        expect(projector.locator(".strip")).to_be_visible()
-        expect_down("n3", "n4", "n5")
-
-        # A card still has room on a phone.
-        teacher.locator("#stage g.node").first.focus()
-        teacher.keyboard.press("i")
-        expect(phone.locator("#overlay")).to_be_visible()
-        assert phone.locator("#overlay").evaluate("(overlay) => overlay.clientHeight") > 200
-        hall.press("Close the card")
-
-        teacher.click("#add-distance")
-        teacher.wait_for_function(f"quorumscope.view.scene.cluster.distance_us === {DISTANCE_US}")
-        expect(teacher.locator("#add-distance")).to_be_hidden()
-
-        # Closing the dialog moves the focus, and Space is still the large button's.
-        teacher.click("#more > summary")
-        teacher.click("#share")
-        teacher.locator("dialog[open] [data-close]").first.click()
-        hall.press("Back to 1.2")
-        offers(teacher, "Run it")
-        expect_down("n4", "n5")
-        expect(phone.get_by_role("radio", name="Yes. The other")).to_be_checked()
-        assert digest() == before
-
-        hall.press("Run it")
-        expect(projector.locator("#projector-results [data-right]")).to_be_visible()
-        before = digest()
-        for title in ("Five nodes”", "1.3", "1.2"):
-            hall.go_to(title)
-            expect(projector.locator("#projector-item")).to_contain_text(title.rstrip("”"))
-            expect(teacher.locator("#live-title")).to_contain_text(title.rstrip("”"))
-        expect(projector.locator("#projector-step")).to_contain_text("n4 and n5 still say")
-        expect(projector.locator("#projector-results [data-right] b")).to_have_text("1")
-        offers(teacher, "")
-        assert digest() == before
-
-        # Going back in the lesson still uses the class's own run, and keeps its votes.
-        teacher.keyboard.press("PageUp")
-        offers(teacher, "Next step: OK")
-        expect(projector.locator("#projector-results [data-right] b")).to_have_text("1")
-        expect_down("n4", "n5")

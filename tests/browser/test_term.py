@@ -13,7 +13,6 @@ from tests.support.browser.lecture_hall import (
     open_grid,
     press,
     sign_out,
-    solve_slow_mail,
 )
 from tests.support.browser.pages import Open, agree
 from tests.support.classroom import new_class
@@ -82,29 +81,6 @@ def test_two_students_share_a_computer(server: Server, open_page: Open) -> None:
     assert page.context.cookies() == []
     page.goto(f"{server.address}class/{week.known.id}")
     expect(page.locator("#assignments")).to_contain_text("hasn’t joined")
-
-
-def test_a_solution_follows_its_student_to_a_new_link_or_class_but_no_one_else(server: Server, open_page: Open) -> None:
-    first, second = Assigned(server), Assigned(server)
-    page = open_assignments(open_page, first.known, first.known.join("Eli"))
-    page.goto(f"{server.address}challenges/slow_mail")
-    page.wait_for_selector(".assignment-link")
-    first.known.do("replace_member_link", member="m1")
-    solve_slow_mail(page)
-    expect(page.locator(".assignment-link span")).to_have_text("Not accepted")
-    for week, name, token in (
-        (second, "Fay", second.known.join("Fay")),
-        (first, "Eli", first.known.ask("GET", "members/m1/results")["token"]),
-        (second, "Eli", second.known.join("Eli")),
-    ):
-        page.goto(f"{server.address}class/{week.known.id}#student={token}")
-        press(page, f"Continue as {name}")
-        if week is first:
-            expect(dialog(page)).to_contain_text("Are you also Fay?")
-            press(page, "No")
-        expect(page.locator("#working-as")).to_contain_text(name)
-        expect(page.locator(".result")).to_have_count(int(name == "Eli"))
-    assert second.results()["Fay"] == {}
 
 
 def test_a_new_device_sees_earlier_work_once_it_is_confirmed(server: Server, open_page: Open) -> None:

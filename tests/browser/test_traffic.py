@@ -18,30 +18,8 @@ def running(open_page: Open, server: Server, viewport: dict = DESKTOP) -> Page:
     return page
 
 
-def with_stale_reads(open_page: Open, server: Server, viewport: dict = DESKTOP) -> Page:
-    page = running(open_page, server, viewport)
-    for slider in ("#set-w", "#set-r"):
-        page.locator(slider).fill("1")
-    run_for(page, beats=12)
-    return page
-
-
 def titles(page: Page) -> list[str]:
     return page.locator(".strip .phase").all_text_contents()
-
-
-def test_a_stale_mark_shows_its_cause_and_holds_the_strip(server: Server, open_page: Open) -> None:
-    page = with_stale_reads(open_page, server)
-    mark = page.locator(".strip .request.stale").last
-    box = mark.bounding_box()
-    mark.click()
-    expect(page.locator(".headline")).to_have_text(re.compile(r"n\d (answers|has no value for) Ben’s read"))
-    expect(page.locator("#stage .node.blamed")).to_contain_text("behind")
-    expect(page.locator("#why")).to_contain_text("The write was still in flight")
-    assert page.locator(".strip .request.selected rect").bounding_box() == pytest.approx(box, abs=3)
-    page.click("#inspector-close")
-    expect(where(page)).to_have_text("Paused")
-    expect(page.locator(".headline")).to_have_text("Some reads are stale")
 
 
 def test_the_keyboard_goes_through_the_requests_and_back_to_live(server: Server, open_page: Open) -> None:

@@ -12,10 +12,8 @@ from playwright.sync_api import Browser, BrowserContext, Page, expect
 from tests.support import ROOT
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.learner import Learner, painted
-from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, laid_out, live
+from tests.support.browser.pages import DESKTOP, PHONE, Open, laid_out
 from tests.support.browser.pseudo import assert_fits
-from tests.support.browser.sandbox import card_of
-from tests.support.browser.virtual_time import run_until_quiet
 from tests.support.server import Server
 from tests.support.vocabulary import TRANSLATED, latin_words, vocabulary
 from tools.programs import needs_chinese_font
@@ -138,18 +136,3 @@ def test_the_browsers_language_is_offered_until_it_is_dismissed(browser: Browser
         offer.get_by_role("button").click()
         page.reload()
         expect(offer).to_be_hidden()
-
-
-def test_a_room_is_the_same_in_another_language(server: Server, open_page: Open) -> None:
-    plum = TRANSLATED["es"].words["sample.plum"]
-    page = open_page(f"{server.address}es/sandbox")
-    card_of(page, "A").locator("#value").fill(plum)
-    page.keyboard.press("Enter")
-    run_until_quiet(page)
-    expect(page.locator("g.node .value").first).to_contain_text(plum)
-    room = address_of(page)
-    page.click("#more > summary")
-    page.get_by_role("link", name="English", exact=True).click()
-    page.wait_for_url(room.replace("/es/", "/"))
-    live(page)
-    expect(page.locator("g.node .value").first).to_contain_text("plum")

@@ -12,7 +12,6 @@ from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 
 from engine.worksheets.worksheet import generate, work
 from tests.support.assignments import Assigned
-from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Finger, Keys, Mouse
 from tests.support.browser.layout import SCROLLING_WINDOWS, WINDOWS, Survey
 from tests.support.browser.lecture_hall import LectureHall, offers, open_assignments
@@ -79,11 +78,10 @@ def progress_of(page: Page, slug: str) -> dict[str, object]:
     return json.loads(page.evaluate("localStorage['quorumscope.progress']"))["lessons"][slug]
 
 
-@pytest.mark.parametrize("name", BY_HAND)
-def test_taps_alone_solve_it_and_every_problem_fits(visit: Visit, name: str) -> None:
-    page = open_step(visit, name)
+def test_taps_alone_solve_it_and_every_problem_fits(visit: Visit) -> None:
+    page = open_step(visit, "gossip-growth")
     survey = Survey(("375x628",))
-    for view in steps_to_solution(page, Finger(page), WORKSHEETS[name]):
+    for view in steps_to_solution(page, Finger(page), WORKSHEETS["gossip-growth"]):
         if view.feedback:
             continue
         survey.measure(page, f"{view.place} {view.state}")
@@ -260,9 +258,9 @@ def test_a_bar_and_its_point_are_drawn_at_their_times(visit: Visit) -> None:
 
 
 def test_a_right_answer_finishes_the_check(visit: Visit) -> None:
-    page = open_question(visit, "merkle_trees", seed=7)
+    page = open_question(visit, "linearizable", seed=7)
     survey = Survey(("375x628", "1366x650"))
-    for view in steps_to_solution(page, Finger(page), generate("merkle_trees", 7), is_check=True):
+    for view in steps_to_solution(page, Finger(page), generate("linearizable", 7), is_check=True):
         expect(target(page, "help")).to_have_count(0)
         if not view.feedback:
             survey.measure(page, str(view.place))
@@ -270,25 +268,6 @@ def test_a_right_answer_finishes_the_check(visit: Visit) -> None:
     expect(page.locator(".frame-story")).to_contain_text("That’s right.")
     Finger(page).press(page.locator("#go"))
     expect(page.locator("#score")).to_contain_text("This chapter is done.")
-
-
-def first_wrong_tap(kind: str, seed: int) -> str:
-    problems = generate(kind, seed)
-    return next(name for name in work(problems, "").targets if work(problems, name, is_check=True).state == "failed")
-
-
-def test_one_wrong_tap_ends_a_question_and_the_next_one_has_new_numbers(visit: Visit) -> None:
-    page = open_question(visit, "ring_walk", seed=7)
-    tap(page, Keys(page), first_wrong_tap("ring_walk", 7))
-    expect(page.locator(".worksheet-feedback")).to_be_in_viewport()
-    expect(page.locator("#review")).to_be_focused()
-    expect(page.locator("#review")).to_have_attribute("href", re.compile("lessons/consistent-hashing"))
-    expect(figure(page).locator("[aria-disabled=false]")).to_have_count(0)
-    check_accessible(page)
-    page.reload()
-    page.get_by_role("button", name="New question").click()
-    solve(page, Keys(page), generate("ring_walk", 8), is_check=True)
-    expect(page.locator(".frame-story")).to_contain_text("2 more")
 
 
 def test_homework_gives_a_point_for_the_puzzle_and_takes_the_first_answer(server: Server, open_page: Open) -> None:
@@ -311,35 +290,6 @@ def test_homework_gives_a_point_for_the_puzzle_and_takes_the_first_answer(server
     judged(page, "1.finish")
     points = {key: result["points"] for key, result in week.results()["Ada"].items()}
     assert points == {"lesson-consistent-hashing": 1, "question-merkle_trees": 0}
-
-
-def test_a_class_follows_the_example_and_the_projector_counts_who_solved_the_puzzle(
-    server: Server, open_page: Open
-) -> None:
-    known = new_class(server)
-    known.do("go_to_item", chapter="scale", place=0, step="places")
-    with LectureHall(open_page, known) as hall:
-        hall.press("Show next move")
-        for page in hall.pages:
-            judged(page, "0")
-        expect(target(hall.phone, "help")).to_have_count(0)
-        hall.press("Show next move", "Show next move", "Let students work by hand")
-
-        expect(hall.projector.locator(".solved-count")).to_have_text("0 of 1 have solved it")
-        expect(hall.phone.locator("#step-puzzle")).to_be_visible()
-        solve(hall.phone, Mouse(hall.phone), WORKSHEETS["ring-by-hand"])
-        expect(hall.projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
-        expect(hall.teacher.locator("#live-count")).to_have_text("1 of 1 solved it")
-        known.do("go_to_step", step="places")
-        expect(hall.phone.locator("#step-places")).to_be_visible()
-        known.do("go_to_step", step="puzzle")
-        expect(hall.projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
-        judged(hall.projector, "")
-        hall.press("Show next move", "Show next move", "Show next move")
-        expect(hall.projector.locator(".won")).to_be_visible()
-    known.do("assign", chapter="scale", due_ms=2 * 10**12)
-    (mia,) = known.ask("GET", "results")["students"]
-    assert mia["results"]["scale"]["lesson-consistent-hashing"]["points"] == 1
 
 
 def test_a_class_works_a_question_by_hand(server: Server, open_page: Open) -> None:

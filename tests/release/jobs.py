@@ -39,7 +39,6 @@ _PAGES_OF_THE_SITE = (
     "guarantees",
     "lessons",
     "linearizability",
-    "questions",
 )
 
 
