@@ -1,4 +1,4 @@
-"""Try to break the page: go back and forth, type anything, and stop the server."""
+"""Try to break the page: go back and forth, and stop the server."""
 
 import pytest
 from playwright.sync_api import Page, expect

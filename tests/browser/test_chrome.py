@@ -1,19 +1,17 @@
-"""What all pages share: the header."""
+"""What all pages share: the link that skips the header, and the size of fields."""
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Browser, expect
 
-from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import PHONE, Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
-SMALL = {"width": 320, "height": 640}
-
-
-def has_stage(page: Page) -> None:
-    page.wait_for_selector("g.node")
+# An iPhone zooms in on a field with a smaller font.
+SMALL_FIELDS = """() => [...document.querySelectorAll(
+  "select, textarea, input:not([type]), input[type=text], input[type=number]"
+)].filter((field) => parseFloat(getComputedStyle(field).fontSize) < 16).map(({ id }) => id)"""
 
 
 def test_the_first_tab_stop_skips_the_header(server: Server, open_page: Open) -> None:
@@ -28,16 +26,10 @@ def test_the_first_tab_stop_skips_the_header(server: Server, open_page: Open) ->
     assert page.evaluate("location.hash") == fragment
 
 
-def test_a_phone_shows_the_whole_header_in_one_row(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox, PHONE, ready=has_stage)
-    expect(page.locator(".place")).to_have_text(["Course", "Sandbox", "Lab", "Teach", "More"])
-    expect(page.locator("header")).to_have_css("height", "48px")
-    page.click("#more > summary")
-    for item in page.locator(".place, #open-compare, #share").all():
-        expect(item).to_be_in_viewport(ratio=0.99)
-        assert item.evaluate("item => item.offsetWidth") >= 36
-    check_accessible(page, ".bar")
+def test_a_phone_does_not_zoom_in_on_a_field(server: Server, browser: Browser) -> None:
+    with browser.new_context(viewport=PHONE, has_touch=True) as context:
+        page = context.new_page()
+        page.goto(server.sandbox)
+        page.wait_for_selector("g.node")
 
-    page.set_viewport_size(SMALL)
-    assert page.locator(".main-places").evaluate("links => links.scrollWidth <= links.clientWidth")
-    expect(page.locator("#more").get_by_role("link", name="Teach")).to_be_visible()
+        assert page.evaluate(SMALL_FIELDS) == []

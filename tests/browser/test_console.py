@@ -1,4 +1,4 @@
-"""The console's focus, touch, and colors. tests/page/console/console.test.js has what it says and does."""
+"""The console's focus. tests/page/console/console.test.js has what it says and does."""
 
 import pytest
 from playwright.sync_api import expect

@@ -1,9 +1,8 @@
-"""What a page does before it has a room."""
+"""A page that can't open a WebSocket."""
 
 import pytest
-from playwright.sync_api import Browser, WebSocketRoute, expect
+from playwright.sync_api import Browser, expect
 
-from tests.support.browser.pages import Open, address_of
 from tests.support.http_client import fetch
 from tests.support.server import Server
 
@@ -19,29 +18,6 @@ BURST = """Promise.all(Array.from({ length: 30 }, async (_, number) => {
   const answer = await quorumscope.connection.command({ type: "write", client, key: "x", value: `${number}` });
   return answer.accepted;
 }))"""
-
-
-def test_the_picture_does_not_wait_for_the_socket_and_early_clicks_count(server: Server, open_page: Open) -> None:
-    page, held = open_page("about:blank", ready=bool), list[WebSocketRoute]()
-    sent: list[str | bytes] = []
-
-    def hold(route: WebSocketRoute) -> None:
-        held.append(route)
-        route.on_message(lambda message: sent.append(message))
-
-    page.route_web_socket("**/socket.io/**", hold)
-    page.goto(server.sandbox)
-    page.click("[data-switch=n5]")
-    page.click("[data-client=A] [data-do=write]")
-    assert page.evaluate("quorumscope.joined") is None
-    (route,) = held
-    connection = route.connect_to_server()
-    route.on_message(lambda message: connection.send(message))
-    for message in sent:
-        connection.send(message)
-    expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
-    expect(page.locator("g.node[data-status=down]")).to_contain_text("n5")
-    assert "/r/" in address_of(page)
 
 
 def test_without_websockets_the_page_polls(server: Server, browser: Browser) -> None:

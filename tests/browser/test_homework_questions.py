@@ -1,4 +1,4 @@
-"""A teacher's own question as homework: what it asks, its right answer, and when it gives no point."""
+"""A teacher's own question as homework, in the editor."""
 
 import json
 from urllib.parse import urlencode

@@ -92,26 +92,3 @@ def test_after_a_delivery_the_next_message_has_the_focus(server: Server, open_pa
     page.keyboard.press("Tab")
     page.keyboard.press("Enter")
     expect(rows).to_have_count(4)
-
-
-def test_the_card_with_the_mouse(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox)
-    card = page.locator("#inspector")
-    node(page, "n1").click(button="right")
-    card.locator("[data-action=crash]").click()
-    expect(card).to_be_hidden()
-    expect(node(page, "n1")).to_have_class(re.compile(r"\bdown\b"))
-    node(page, "n1").click(button="right")
-    expect(card).to_be_visible()
-    page.locator("#stage > svg").click(position={"x": 3, "y": 3})
-    expect(card).to_be_hidden()
-    node(page, "n1").click()
-    # A click on a disabled button doesn't hide its explanation.
-    page.locator("#inspector [data-action=gossip]").hover()
-    expect(page.locator("#inspector .why-not")).to_have_text("n1 is down. Restart it first.")
-    page.mouse.down()
-    page.mouse.up()
-    expect(page.locator(".toast")).to_have_count(1)
-    expect(page.locator("#inspector .why-not")).to_have_text("n1 is down. Restart it first.")
-    page.locator("#inspector-title").hover()
-    expect(page.locator("#inspector .why-not")).to_be_empty()

@@ -358,7 +358,7 @@ def test_an_embed(visitor: Visitor, name: str) -> None:
     visitor.check(has_messages=name != "spacetime")
 
 
-@each(["student", "projector"], sample="student")
+@each(["student", "projector"])
 def test_a_question_in_class(visitor: Visitor, name: str) -> None:
     with ExitStack() as stack:
         page = getattr(class_scenes, name)(new_class(visitor.server), stack, visitor.open, visitor.language)

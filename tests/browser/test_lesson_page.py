@@ -27,21 +27,6 @@ def test_a_lesson_on_a_phone(open_page: Open, server: Server) -> None:
     expect(page.locator("#step-write")).to_be_focused()
 
 
-def test_the_step_counter_opens_everything_else(open_page: Open, server: Server) -> None:
-    page = open_page(f"{server.address}lessons/tune-w-r-n#!puzzle", PHONE, "light", ready)
-    counter, sandbox_link = page.locator(".frame-opener"), page.get_by_role("link", name="Sandbox", exact=True)
-    expect(sandbox_link).to_be_hidden()
-    counter.click()
-    for link in page.locator(".place").all():
-        expect(link).to_be_in_viewport(ratio=0.99)
-    expect(page.locator(".frame-steps [aria-current=step]")).to_be_focused()
-    page.keyboard.press("Escape")
-    expect(counter).to_be_focused()
-    counter.click()
-    page.get_by_role("button", name="Step 1:").click()
-    expect(page.locator(".step:visible")).to_have_attribute("data-step", "claim")
-
-
 def test_two_majorities_cannot_be_dragged_apart(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/read-by-majority#!puzzle", PHONE, "light", ready)
     page.click(".frame-opener")

@@ -1,4 +1,4 @@
-"""The pages work in the oldest supported browsers. Older ones get a sentence, and the text."""
+"""The pages work in the oldest supported browsers."""
 
 from collections.abc import Callable, Iterator
 
@@ -62,6 +62,7 @@ def check_same_looks(old: Page, new: Page) -> None:
         assert sorted(set(old.evaluate(LOOKS)) ^ set(new.evaluate(LOOKS))) == []
 
 
+@pytest.mark.release("pages")
 def test_the_sandbox_works_and_looks_the_same(visit: Visit) -> None:
     old, new = visit("sandbox", make_old), visit("sandbox")
     for page in (old, new):

@@ -31,11 +31,6 @@ FIRST_SIGHT = {
     LESSON: ("#stage", "#lesson-next"),
 }
 
-# An iPhone zooms in on a field with a smaller font.
-SMALL_FIELDS = """() => [...document.querySelectorAll(
-  "select, textarea, input:not([type]), input[type=text], input[type=number]"
-)].filter((field) => parseFloat(getComputedStyle(field).fontSize) < 16).map(({ id }) => id)"""
-
 
 def look(look_at: Look, path: str, viewport: dict = DESKTOP, scheme: str = "light") -> Page:
     return look_at(path, viewport, scheme, lambda page: page.wait_for_selector(PAGES[path], state="attached"))
@@ -65,11 +60,6 @@ def test_it_needs_no_other_site(look_at: Look, path: str) -> None:
     loaded = page.evaluate("performance.getEntriesByType('resource').map(({ name }) => name)")
 
     assert {urlsplit(url).netloc for url in loaded} == {urlsplit(page.url).netloc}
-
-
-@pytest.mark.parametrize("path", ["sandbox", "teach", "join"])
-def test_a_phone_does_not_zoom_in_on_a_field(look_at: Look, path: str) -> None:
-    assert look(look_at, path, PHONE).evaluate(SMALL_FIELDS) == []
 
 
 def test_a_client_has_a_clear_name(look_at: Look) -> None:

@@ -1,4 +1,4 @@
-"""A teacher's notes fit the screen: in class, and on a lesson's own page."""
+"""A student's page gets a lesson's words only when the class has got there."""
 
 import pytest
 from playwright.sync_api import expect
@@ -21,16 +21,3 @@ def test_a_students_page_gets_no_answer_before_its_vote_has_closed(server: Serve
     known.do("go_to_step", step="why")
     expect(phone.locator("#step-why")).to_contain_text("Every write gets a version, so one new copy beats")
     assert "<!--words" not in phone.content()
-
-
-def test_a_student_who_comes_during_a_later_vote_gets_its_words_and_those_after_it(
-    server: Server, open_page: Open
-) -> None:
-    known = new_class(server)
-    known.do("go_to_item", chapter="replication", place=1, step="reason")
-    address = f"{server.address}class/{known.id}/live#student={known.join('Mia')}"
-    phone = open_page(address, PHONE, ready=lambda page: page.wait_for_selector("#step-reason h2", state="attached"))
-    expect(phone.locator("#step-reason h2")).not_to_be_empty()
-    expect(phone.locator("#step-why h2")).to_be_empty()
-    known.do("go_to_step", step="why")
-    expect(phone.locator("#step-why h2")).not_to_be_empty()

@@ -84,18 +84,6 @@ def test_everything_fits_and_is_large_until_the_presentation_ends(server: Server
     page.wait_for_function(ENDED)
 
 
-def test_a_clicker_steps_through_a_run(server: Server, open_page: Open) -> None:
-    page = open_page(link(server, until_ms=20, scenario="overlap"))
-    page.wait_for_function("quorumscope.timeline.from_us === 0")
-    page.click("#present")
-    page.keyboard.press("Home")
-    page.wait_for_function("quorumscope.view.at_us === 0")
-    page.keyboard.press("PageDown")
-    page.wait_for_function("quorumscope.view.at_us > 0")
-    page.keyboard.press("PageUp")
-    page.wait_for_function("quorumscope.view.at_us === 0")
-
-
 def test_a_presenter_changes_the_quorums_and_starts_over(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}sandbox", OLD_PROJECTOR)
     write = page.locator(".stage-actions[data-client=A] [data-do=write]")

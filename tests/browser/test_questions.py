@@ -1,4 +1,4 @@
-"""A chapter's questions with the keyboard, and the run of an answer. tests/page/course/contents.test.js has more."""
+"""A chapter's questions on a small phone. tests/page/course/contents.test.js has more."""
 
 import pytest
 from playwright.sync_api import Page, expect

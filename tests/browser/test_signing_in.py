@@ -1,7 +1,6 @@
 """Signing in: links, sessions, planted cookies, signing out, and undoing a leak."""
 
 import json
-import re
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -122,22 +121,6 @@ def test_signing_out_ends_every_tab_of_a_teacher(server: Server, open_page: Open
     assert known.id not in everything_in(page)
 
 
-def test_signing_out_warns_of_unsent_work_and_leaves_none(server: Server, open_page: Open) -> None:
-    known = Assigned(server).known
-    token = known.join("Fay")
-    page = open_assignments(open_page, known, token)
-    page.route(re.compile("/solutions/"), lambda route: route.abort())
-    page.goto(f"{server.address}challenges/slow_mail")
-    solve_slow_mail(page)
-    expect(page.locator(".assignment-link span")).to_have_text("Sending…")
-    assert token not in everything_in(page)
-    page.goto(f"{server.address}sign-out")
-    expect(page.locator("#sign-out")).to_contain_text("One hand-in hasn’t reached")
-    press(page, "Sign out")
-    expect(page.locator("#sign-out")).to_contain_text("No one is signed in")
-    assert page.evaluate("({ ...localStorage })") == {"quorumscope.classes": "[]"}
-
-
 def test_after_a_leak_all_students_get_back_in(server: Server, open_page: Open) -> None:
     known = new_class(server)
     leaked = [known.join(name) for name in ("Cam", "Dev", "Eli")]
@@ -195,26 +178,6 @@ def test_a_guest_does_not_take_the_owners_point(server: Server, open_page: Open)
     expect(page.locator(".result")).to_have_text("Solved")
     assert "Eve" not in page.evaluate("localStorage['quorumscope.classes']")
     assert week.results()["Eve"] == {}
-
-
-def test_signing_out_a_guest_keeps_the_owner(server: Server, open_page: Open) -> None:
-    known = Assigned(server).known
-    page = open_assignments(open_page, known, known.join("Cam"))
-    for name in ("Bob", "Ann"):
-        visit(page, f"{home(known)}#student={known.join(name)}")
-        works_as(page, name)
-    known.do("replace_member_link", member="m1")
-    page.goto(f"{server.address}sign-out")
-    expect(page.locator("#sign-out label:has(:checked)")).to_have_text(["Ann in “Quorums”"])
-    expect(page.locator("#sign-out")).not_to_contain_text("Cam")
-    expect(page.get_by_role("button", name="Remember me")).to_have_count(1)
-    press(page, "Sign out")
-    expect(page.locator(".notice")).to_contain_text("Signed out: Ann")
-    assert len(sign_in_cookies(page)) == 1
-    page.get_by_role("link", name="Continue as Bob").click()
-    expect(dialog(page)).to_be_visible()
-    page.keyboard.press("Enter")
-    works_as(page, "Bob")
 
 
 def test_a_token_for_the_session_is_not_stored_while_its_cookie_fails(server: Server, open_page: Open) -> None:

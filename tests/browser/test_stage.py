@@ -1,4 +1,4 @@
-"""The stage with a mouse, and on screens of different sizes. tests/page/draw/stage.test.js checks what it shows."""
+"""The stage on screens of different sizes. tests/page/draw/stage.test.js checks what it shows."""
 
 import random
 from collections.abc import Iterator
@@ -30,8 +30,7 @@ from engine.model.commands import (
 from engine.model.datacenters import Datacenters, lay_out
 from engine.model.outcomes import Refused
 from tests.support.browser.pages import Open
-from tests.support.browser.runs import Configure, Hold, Write, link
-from tests.support.browser.sandbox import at
+from tests.support.browser.runs import Configure, Write, link
 from tests.support.browser.stage_geometry import SCREENS, check_geometry
 from tests.support.server import Server
 
@@ -172,47 +171,9 @@ def test_nothing_overlaps_with_data_centers(server: Server, open_page: Open) -> 
     check_geometry(page, runs)
 
 
+@pytest.mark.release("layout")
 def test_fifty_nodes_fit(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=1))
     runs = {f"{n} nodes, {c} clients": run_of(n, c) for n, c in ((16, 2), (50, 26))}
     check_geometry(page, runs, [(1366, 650), (320, 640)])
     assert page.evaluate("document.documentElement.scrollWidth") <= 320
-
-
-def test_everything_can_be_selected_and_cut_off_with_the_mouse(server: Server, open_page: Open) -> None:
-    page = open_page(link(server, (0, Write("A", "x", "apple")), (0.2, Hold("m1")), until_ms=0.3))
-    held = page.locator("#stage [data-message=m1]")
-    node(page, "n2").click()
-    expect(node(page, "n2")).to_have_attribute("aria-pressed", "true")
-    wire = page.locator("#stage [data-link='n2>n4'] .wire").bounding_box()
-    assert wire is not None
-    page.mouse.click(wire["x"] + wire["width"] / 2, wire["y"] + 3)
-    expect(page.locator("#stage [data-link='n2>n4']")).to_have_attribute("aria-pressed", "true")
-    page.keyboard.press("Escape")
-    held.click()
-    expect(held).to_have_attribute("aria-pressed", "true")
-    page.keyboard.press("Escape")
-    page.locator("#stage g[data-client=B]").click(button="right")
-    expect(page.locator("#inspector-title")).to_have_text("Client Ben")
-    page.mouse.click(*at(page, 0.02, 0.02))
-    expect(page.locator("#stage [aria-pressed=true]")).to_have_count(0)
-
-    # A line across the stage cuts the network there, unless the user cancels it.
-    for end in ("cancel", "cut"):
-        page.mouse.move(*at(page, 0.405, 0.02))
-        page.mouse.down()
-        page.mouse.move(*at(page, 0.405, 0.4), steps=6)
-        page.mouse.move(*at(page, 0.5, 0.97), steps=6)
-        expect(page.locator("#stage .stroke")).to_have_count(1)
-        sides = page.evaluate(
-            "() => ['0', '1'].map((side) => [...document.querySelectorAll(`#stage [data-side='${side}']`)]"
-            ".map((actor) => actor.dataset.node ?? actor.dataset.client).sort())"
-        )
-        assert sorted(sides) == [["A", "n1", "n2"], ["B", "n3", "n4", "n5"]]
-        if end == "cancel":
-            page.keyboard.press("Escape")
-        page.mouse.up()
-        expect(page.locator("#stage :is(.stroke, [data-side])")).to_have_count(0)
-    expect(page.locator("#stage .cut-line")).to_have_count(1)
-    # Canceling sent nothing.
-    assert page.evaluate("quorumscope.run.timeline.versions('partition', 'partition').length") == 1

@@ -129,6 +129,7 @@ def fetch_lines(page: Page, path: str, body: str | None = None) -> list[dict]:
     return [json.loads(line) for line in text.splitlines()]
 
 
+@pytest.mark.release("static-site")
 def test_worksheets_need_no_server(host: StaticHost, open_page: Open) -> None:
     page = open_page(f"{host.address}lessons/new-old-inversion/#!puzzle", ready=loaded)
     solve(page, Mouse(page), WORKSHEETS["history-by-hand"])
@@ -139,6 +140,7 @@ def test_worksheets_need_no_server(host: StaticHost, open_page: Open) -> None:
         assert view == json.loads(msgspec.json.encode(work(generate(kind, 5), taps)))
 
 
+@pytest.mark.release("static-site")
 def test_the_folder_has_what_its_pages_link_to_and_nothing_that_needs_a_server(folder: Path) -> None:
     pages = list(folder.rglob("index.html"))
     assert len(pages) > 200

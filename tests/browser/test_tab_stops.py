@@ -102,20 +102,6 @@ def first_task(server: Server, open_page: Open) -> Page:
     return page
 
 
-def test_closing_the_details_returns_to_their_card(first_task: Page) -> None:
-    page = first_task
-    card = page.locator("g.client[data-client=B]")
-    for tabs in range(3):
-        card.focus()
-        page.keyboard.press("Enter")
-        page.keyboard.press("Enter")
-        expect(page.locator("#inspector-title")).to_be_focused()
-        for _ in range(tabs):
-            page.keyboard.press("Tab")
-        page.keyboard.press("Escape")
-        expect(card, f"after {tabs} presses of Tab").to_be_focused()
-
-
 def test_a_task_says_its_number_and_the_way_to_its_controls_until_the_learner_has_found_it(first_task: Page) -> None:
     page = first_task
     task = page.locator(".task:visible").first

@@ -175,3 +175,45 @@ def test_the_remote_steps_through_show_me_and_the_chart_on_every_screen(server: 
         on_all_screens(hall, lambda page: page.locator(".map:visible"), "w = 5")
         hall.press("Close the chart")
         assert check_rule(hall) == set()
+
+
+def test_the_projector_has_the_view_the_branch_and_the_quorums_or_is_blank(server: Server, open_page: Open) -> None:
+    with hall_at(server, open_page, "scale", 5) as hall:
+        teacher, projector, phone = hall.pages
+        sizes = projector.locator("#projector-sizes")
+        teacher.click("#all-settings")
+        teacher.locator("#set-r").fill("1")
+        expect(sizes).to_have_text("n = 3 w = 2 r = 1")
+        for view in ("ring", "spacetime", "stage"):
+            teacher.check(f"#views [value={view}]", force=True)
+            for page in (projector, phone):
+                expect(page.locator(f"{'.stages' if view == 'stage' else f'.{view}'} svg").first).to_be_visible()
+            if view == "ring":
+                on_all_screens(hall, lambda page: page.locator(".caption:visible"), "store the key x")
+
+        reveal(teacher, "#branches").click()
+        teacher.click("#branch-off")
+        expect(teacher.locator("#branch-count")).to_have_text("2")
+        teacher.locator("#set-r").fill("3")
+        reveal(teacher, "#branches").click()
+        teacher.locator("[data-branch-does^=compare]").click()
+        for page in hall.pages:
+            expect(page.locator("#stage-other g.node").first).to_be_visible()
+        expect(sizes).to_have_text("n = 3 w = 2 r = 3 | 1")
+        teacher.click("#panel #end-comparing")
+        expect(projector.locator("#stage-other")).to_have_count(0)
+
+        blank = projector.locator("#projector-blank")
+        for page, key in ((teacher, "b"), (projector, "."), (teacher, "B")):
+            page.keyboard.press(key)
+            expect(blank).to_be_visible()
+            expect(teacher.locator("#stage-label")).to_contain_text("blank")
+            page.keyboard.press(key)
+            expect(blank).to_be_hidden()
+        teacher.keyboard.press("p")
+        expect(teacher.locator("#all-settings")).to_be_visible()
+        teacher.keyboard.press(".")
+        expect(blank).to_be_visible()
+        teacher.reload()
+        hall.press("Turn the projector back on")
+        expect(blank).to_be_hidden()

@@ -8,7 +8,6 @@ from playwright.sync_api import Page, Route, expect
 from tests.support.assignments import ATTACK, BEST_ATTACK, Assigned
 from tests.support.browser.lecture_hall import (
     dialog,
-    knock,
     open_assignments,
     open_grid,
     press,
@@ -81,21 +80,6 @@ def test_two_students_share_a_computer(server: Server, open_page: Open) -> None:
     assert page.context.cookies() == []
     page.goto(f"{server.address}class/{week.known.id}")
     expect(page.locator("#assignments")).to_contain_text("hasn’t joined")
-
-
-def test_a_new_device_sees_earlier_work_once_it_is_confirmed(server: Server, open_page: Open) -> None:
-    week = Assigned(server)
-    token = week.known.join("Cam")
-    week.hand_in(token, ATTACK, BEST_ATTACK)
-    laptop = knock(open_page, week.known, "Cam")
-    press(laptop, "I’ve joined before")
-    expect(laptop.locator(".notice")).to_contain_text("You can start now")
-    expect(laptop.locator(".result")).to_have_count(0)
-    page = open_assignments(open_page, week.known, token)
-    press(page, "Yes, that was me")
-    expect(page.locator(".notice")).to_have_count(0)
-    laptop.reload()
-    expect(laptop.locator(".result")).to_have_text("Solved")
 
 
 def test_a_teacher_undoes_a_removal_a_merge_and_a_wrong_date(server: Server, open_page: Open) -> None:

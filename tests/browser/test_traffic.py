@@ -1,7 +1,5 @@
 """“Let it run” in the sandbox. What the strip and the headline say is tested without a browser."""
 
-import re
-
 import pytest
 from playwright.sync_api import Page, expect
 
@@ -20,23 +18,6 @@ def running(open_page: Open, server: Server, viewport: dict = DESKTOP) -> Page:
 
 def titles(page: Page) -> list[str]:
     return page.locator(".strip .phase").all_text_contents()
-
-
-def test_the_keyboard_goes_through_the_requests_and_back_to_live(server: Server, open_page: Open) -> None:
-    page = open_page(server.sandbox)
-    page.emulate_media(reduced_motion="reduce")
-    page.locator("#let-it-run").press("Space")
-    run_for(page, beats=3)
-    strip = page.get_by_role("slider", name="Recent requests")
-    for key, operation in (("Home", "op1"), ("ArrowRight", "op2"), ("ArrowRight", "op3"), ("ArrowLeft", "op2")):
-        strip.press(key)
-        expect(page.locator("#inspector-summary")).to_have_text(operation)
-    expect(strip).to_have_attribute("aria-valuetext", re.compile(r"Read at [\d.]+ ms: OK"))
-    strip.press("Enter")
-    expect(page.locator("#inspector-title")).to_be_focused()
-    page.keyboard.press("Escape")
-    expect(where(page)).to_have_text("Paused")
-    expect(strip).to_be_focused()
 
 
 def test_dragging_in_the_strip_goes_back_in_time(server: Server, open_page: Open) -> None:

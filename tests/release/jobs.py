@@ -31,15 +31,7 @@ class Job(NamedTuple):
 
 _SITE = "dist/site"
 # The files of tests/browser whose tests of CI also run on the site without a server.
-_PAGES_OF_THE_SITE = (
-    "challenges",
-    "embed",
-    "essay",
-    "four_actions",
-    "guarantees",
-    "lessons",
-    "linearizability",
-)
+_PAGES_OF_THE_SITE = ("challenges", "embed", "essay", "four_actions", "incidents", "lessons", "linearizability")
 
 
 JOBS = {

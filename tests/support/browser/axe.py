@@ -18,10 +18,6 @@ RUN = """async ([within, rules]) => {
 }"""
 
 
-# A wide window, a phone in dark mode, and the narrowest screen.
-SIZES = [(1366, "light"), (390, "dark"), (320, "light")]
-
-
 def check_fits(page: Page, width: int) -> None:
     """Check that the header and the panel fit and are accessible."""
     settled(page)

@@ -8,8 +8,6 @@ from urllib.parse import urljoin
 
 from playwright.sync_api import FrameLocator, Page, expect
 
-SCENARIOS = ("hinted-handoff", "overlap", "read-repair", "sloppy-quorum", "partition")
-FIVE_CLUSTERS = "".join(f'<quorum-scope scenario="{name}" height="420" loop></quorum-scope>' for name in SCENARIOS)
 # More than a screen of text.
 TEXT = "<p>Some text.</p>" * 40
 

@@ -58,10 +58,3 @@ def make_old(context: BrowserContext) -> None:
 
     context.add_init_script(f"({_DELETE})({json.dumps(_missing()['scripts'])})")
     context.route("**/*.css", rename)
-
-
-def make_too_old(context: BrowserContext) -> None:
-    """Like Safari 15, which has no color-mix(), and fails at the syntax of the pages' scripts."""
-    make_old(context)
-    context.add_init_script("CSS.supports = () => false")
-    context.route("**/*_page.js", lambda route: route.fulfill(content_type="text/javascript", body=""))

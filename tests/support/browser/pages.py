@@ -10,7 +10,6 @@ from tests.support.browser.strain import strain
 
 # What's left of common screens below a browser's toolbars.
 DESKTOP = {"width": 1366, "height": 650}
-TABLET = {"width": 820, "height": 1100}
 PHONE = {"width": 390, "height": 664}
 
 Open = Callable[..., Page]
