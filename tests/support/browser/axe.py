@@ -18,13 +18,6 @@ RUN = """async ([within, rules]) => {
 }"""
 
 
-def check_fits(page: Page, width: int) -> None:
-    """Check that the header and the panel fit and are accessible."""
-    settled(page)
-    assert page.evaluate("document.documentElement.scrollWidth") <= width
-    check_accessible(page, ".bar", "#panel", ".controls")
-
-
 def check_accessible(page: Page, *within: str, rules: Sequence[str] = ()) -> None:
     """Check these parts of the page, or all of it, with some or all of axe's rules."""
     if not page.evaluate("'axe' in window"):
