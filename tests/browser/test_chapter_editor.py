@@ -30,6 +30,7 @@ def choose(page: Page, name: str, text: str) -> None:
 
 
 @pytest.mark.usefixtures("built_lab")
+@pytest.mark.release("lab")
 def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open) -> None:
     known, exercise = new_class(server), exercises()["one-node"]
     page = open_grid(open_page, known)

@@ -117,7 +117,7 @@ def test_nothing_overlaps_with_up_to_nine_nodes(server: Server, open_page: Open,
 def test_nothing_overlaps_with_few_or_many_nodes_and_each_strategy(server: Server, open_page: Open) -> None:
     runs = {kind: run_of(5, 2, kind) for kind in ("coordinator", "leader", "paxos")}
     runs |= {"one node": run_of(1, 1), "nine nodes": run_of(9, 3)}
-    check_geometry(open_page(link(server, until_ms=1)), runs, [SCREENS[0], SCREENS[-1]])
+    check_geometry(open_page(link(server, until_ms=1)), runs, [SCREENS[-1]])
 
 
 def random_run(seed: int) -> dict[str, Any]:

@@ -139,6 +139,7 @@ def test_everything_in_a_sandbox_is_on_the_projector_or_private(server: Server, 
         assert check_rule(hall)
 
 
+@pytest.mark.release("pages")
 def test_the_remote_steps_through_show_me_and_the_chart_on_every_screen(server: Server, open_page: Open) -> None:
     with hall_at(server, open_page, "replication", 5) as hall:
         teacher, projector, phone = hall.pages

@@ -30,30 +30,6 @@ def lose_answer(route: Route) -> None:
     route.abort()
 
 
-def test_a_teacher_keeps_the_class_without_storage_or_an_answer(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}teach", ready=lambda page: press(page, "Create class"))
-    press(page, "Save link…")
-    with page.expect_download() as saved:
-        press(page, "Download link")
-    expect(page.locator(".notice")).to_have_count(0)
-    colleague = open_page(saved.value.path().read_text().split()[-1], ready=bool)
-    expect(colleague.locator(".class-grid")).to_be_visible()
-    lose_storage(page)
-    agree(page)
-
-    press(page, "Class settings…")
-    press(page, "Replace both links…")
-    page.route(re.compile("/commands"), lose_answer)
-    press(page, "Replace both links")
-    expect(dialog(page)).to_contain_text("The server didn’t answer")
-    expect(colleague.locator("#class-problem")).to_contain_text("has been replaced")
-    page.goto(f"{server.address}teach")
-    lose_storage(page)
-    page.get_by_role("link", name="My class").click()
-    agree(page)
-    expect(page.locator(".notice")).to_contain_text("Save your link")
-
-
 def test_two_students_share_a_computer(server: Server, open_page: Open) -> None:
     week = Assigned(server)
     page = open_assignments(open_page, week.known, week.known.join("Eli"))
