@@ -11,6 +11,8 @@ PYTHON ?= $(shell for python in python3 $(addprefix python,$(TESTED_PYTHONS)); d
 NAME := engine checker search
 ARGS :=
 JOBS :=
+# What `make test` provides besides a browser, from the groups in tools/programs.py.
+PROGRAMS :=
 SECONDS := 600
 # Builds the container image. podman works, too.
 ENGINE ?= docker
@@ -84,7 +86,7 @@ install: $(TEST_READY) $(NODE_READY)
 # Each worker needs the compiled tests. So compile them once, while the checks run and the lab is built.
 # With a fixed hash seed, sets have the same order in each run.
 test: $(TEST_READY) $(NODE_READY)
-	@$(PROVIDE) browser
+	@$(PROVIDE) browser $(PROGRAMS)
 	@$(BIN)/python -m pytest --collect-only --quiet > /dev/null & $(MAKE) --no-print-directory check && $(BUILD_LAB) && wait
 	PYTHONHASHSEED=0 $(PYTEST) $(ARGS)
 

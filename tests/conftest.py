@@ -78,10 +78,10 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
-    """Use one worker for each core, or two if the slow tests run, which spend half of their time waiting."""
+    """Use one worker for each core, and half as many again if the slow tests run, which spend some time waiting."""
     cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    workers_per_core = 1 if config.option.markexpr == QUICK_TESTS else 2
-    return min(workers_per_core * cores, WORKERS_MAX)
+    extra = 0 if config.option.markexpr == QUICK_TESTS else (cores + 1) // 2
+    return min(cores + extra, WORKERS_MAX)
 
 
 @pytest.hookimpl(wrapper=True)

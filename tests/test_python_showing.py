@@ -21,6 +21,8 @@ from webapp.player.standalone import _FAULT_PHRASES
 from webapp.runs.replay import replay_strictly, unpack
 from webapp.runs.run import LOG_MAX
 
+pytestmark = pytest.mark.slow
+
 
 def content_of(shown: object) -> dict:
     """Return what's packed into a notebook's output."""
@@ -145,7 +147,6 @@ def test_a_violation_after_more_work_than_a_room_allows_is_still_shown() -> None
     assert 0 < boot["part"]["from_us"] < boot["verdict"]["at_us"] <= boot["part"]["to_us"]
 
 
-@pytest.mark.slow
 def test_a_long_run_shows_a_part_and_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
     changes_max = 1_000
     monkeypatch.setattr("webapp.player.standalone.CHANGES_MAX", changes_max)

@@ -5,6 +5,8 @@ from collections import defaultdict
 from graphlib import TopologicalSorter
 from pathlib import Path
 
+import pytest
+
 from engine.cluster import PROTOCOLS
 from engine.model.operations import OPERATION_TYPES
 from engine.model.outcomes import OUTCOMES
@@ -259,6 +261,7 @@ def test_the_folder_of_templates_has_only_jinja() -> None:
     assert [name for name in plain if name not in included] == []
 
 
+@pytest.mark.slow
 def test_generated_files_are_up_to_date() -> None:
     for file, generate in codegen.FILES.items():
         assert (ROOT / file).read_text() == generate(), f"{file} is out of date: run `make generate`"

@@ -253,7 +253,7 @@ def _move(file: int, to: int) -> None:
 def _become_worker(into: int, out: int, err: int, lifeline: int, name: str, *limits: str) -> None:
     for number, file in enumerate((into, out, err)):
         _move(file, number)
-    Path("/proc/self/comm").write_text(name, encoding="utf-8")
+    Path("/proc/self/comm").write_bytes(name.encode())
     import_module(WORKER).main(*map(int, limits), lifeline)
     _exit(0)
 

@@ -58,7 +58,6 @@ def shared_link(page: Page) -> str:
     return page.locator("#share-link").input_value()
 
 
-@pytest.mark.browser(quick=True)
 def test_the_page_fits_is_accessible_and_keeps_the_code(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", ready=has_editor)
     expect(page.get_by_role("heading", level=1)).to_have_text(FIRST.title)

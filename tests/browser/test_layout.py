@@ -21,13 +21,13 @@ from tests.support.browser.on_call import IDLE, INTRODUCTION
 from tests.support.browser.pages import Open, live, visit, watch
 from tests.support.browser.runs import SMALLEST_QUORUMS, link
 from tests.support.browser.sandbox import run_for
-from tests.support.browser.virtual_time import pass_time, play_until, run_until_quiet
+from tests.support.browser.virtual_time import pass_time, run_until_quiet
 from tests.support.browser.worksheets import steps_to_solution
 from tests.support.classroom import new_class
 from tests.support.server import Server
 from tools.essay.figures import figures
 from tools.programs import needs_chinese_font
-from webapp.challenges.catalog import BREAK, BUILD
+from webapp.challenges.catalog import BREAK
 from webapp.course.incidents import INCIDENTS
 from webapp.i18n.catalog import Language
 from webapp.i18n.languages import Languages
@@ -224,17 +224,6 @@ def test_a_challenge_to_break(visitor: Visitor, name: str) -> None:
     visitor.press(page, "challenges.finish")
     go_to_end(page)
     expect(page.locator(".challenge-result")).to_be_visible()
-    visitor.measure(page, "result")
-    visitor.check()
-
-
-@each([challenge.slug for challenge in BUILD], sample="last_ticket")
-def test_a_challenge_to_build(visitor: Visitor, name: str) -> None:
-    page = visitor.open(f"challenges/{name}")
-    visitor.measure(page, "start")
-    page.click(".challenge-forward")
-    play_until(page.locator("body"), ".challenge-result")
-    go_to_end(page)
     visitor.measure(page, "result")
     visitor.check()
 

@@ -55,7 +55,6 @@ def down(page: Page, *nodes: str) -> None:
     )
 
 
-@pytest.mark.browser(quick=True)
 def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_27_controls(server: Server, open_page: Open) -> None:
     page = open_page(server.address, LAPTOP, ready=bool)
     page.locator("header").get_by_role("link", name="Teach").click()

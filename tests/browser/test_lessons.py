@@ -41,7 +41,6 @@ def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> C
     return learn
 
 
-@pytest.mark.browser(quick=True)
 @pytest.mark.parametrize(("slug", "screen"), [(SAMPLE, "desktop"), *OTHERS])
 def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, screen: str) -> None:
     learner = learn(slug, screen, Mouse)

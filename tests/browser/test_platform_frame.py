@@ -43,6 +43,7 @@ def check_no_cookies(frame: FrameLocator) -> None:
     assert frame.locator("body").evaluate("document.cookie = 'a=1; SameSite=None; Secure', document.cookie") == ""
 
 
+@pytest.mark.release("pages")
 def test_register_add_chapters_hand_in_and_copy_the_course(
     moodle: Moodle, own_server: StartServer, open_page: Open
 ) -> None:
@@ -110,6 +111,7 @@ def test_register_add_chapters_hand_in_and_copy_the_course(
     assert {cookie["name"] for cookie in page.context.cookies()} == cookies
 
 
+@pytest.mark.browser(quick=True)
 def test_two_students_share_a_computer(
     moodle: Moodle, own_server: StartServer, open_page: Open, tmp_path_factory: pytest.TempPathFactory
 ) -> None:

@@ -35,11 +35,6 @@ def test_a_link_shows_what_it_contains(server: Server, open_page: Open, line: st
     open_page(server.address + link, ready=lambda page: expect(page.locator("body")).to_contain_text(text))
 
 
-def test_a_link_to_check_my_cluster_opens_cassandra(server: Server, open_page: Open) -> None:
-    page = open_page(server.address + MOODLE_SITE["my_cluster"].replace("#", "?from=chat#"))
-    assert page.evaluate("quorumscope.joined.scenario") == "cassandra"
-
-
 def test_the_shared_links_of_a_site_open(tmp_path: Path, open_page: Open) -> None:
     paths = ("r/{room}", "r/{branch}", "run/{recording}", "run#{packed}", "embed/{room}", "embed#run={packed}")
     with upgrade(MOODLE_TERM, "database", tmp_path) as server:

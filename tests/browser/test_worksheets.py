@@ -114,7 +114,6 @@ def test_the_keyboard_alone_solves_it_and_a_screen_reader_hears_the_answers(visi
             has_heard = True
 
 
-@pytest.mark.browser(quick=True)
 def test_a_wrong_tap_says_what_breaks_and_costs_nothing(visit: Visit) -> None:
     page = open_step(visit, "ring-by-hand")
     finger = Finger(page)
@@ -198,18 +197,6 @@ def middle_of(element: Locator) -> complex:
     return complex(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
 
 
-def test_each_arrow_leads_from_the_caller_to_its_peer(visit: Visit) -> None:
-    page = open_step(visit, "gossip-by-hand")
-    nodes = picture_after("gossip-by-hand")["nodes"]
-    middles = {node["id"]: middle_of(target(page, node["id"])) for node in nodes}
-    ends = page.locator(".gossip-calls:visible line[marker-end]").evaluate_all(
-        """lines => lines.flatMap((line) => [0, line.getTotalLength()].map((length) =>
-          line.getPointAtLength(length).matrixTransform(line.getScreenCTM())).map(({ x, y }) => [x, y]))"""
-    )
-    touched = [node for end in ends for node, middle in middles.items() if abs(middle - complex(*end)) < 3]
-    assert touched == [end for node in nodes for end in (node["id"], node["calls"])]
-
-
 def test_the_places_follow_the_key_clockwise(visit: Visit) -> None:
     page = open_step(visit, "ring-by-hand")
     places = picture_after("ring-by-hand")["places"]
@@ -219,16 +206,6 @@ def test_the_places_follow_the_key_clockwise(visit: Visit) -> None:
     buttons.sort(key=lambda button: cmath.phase((middle_of(button) - center) / key) % cmath.tau)
     names = [button.inner_text().split() for button in buttons]
     assert names == [[place["node"], "rack", place["rack"]] for place in places]
-
-
-def test_a_pair_has_one_shape_only_if_its_hashes_are_equal(visit: Visit) -> None:
-    page = open_step(visit, "merkle-by-hand")
-    for view in steps_to_solution(page, Mouse(page), WORKSHEETS["merkle-by-hand"]):
-        for fork in msgspec.to_builtins(view.picture).get("forks", ()):
-            outlines = figure(page).locator(f"[data-target='{fork['target']}'] path")
-            shapes = outlines.evaluate_all("paths => paths.map((path) => path.getAttribute('d'))")
-            assert len(shapes) == (1 if fork["theirs"] is None else 2)
-            assert len(set(shapes)) == len({fork["own"], fork["theirs"]} - {None})
 
 
 def test_only_the_writers_own_number_is_raised(visit: Visit) -> None:

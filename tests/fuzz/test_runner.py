@@ -5,6 +5,7 @@ import subprocess
 import sys
 
 import psutil
+import pytest
 
 from tests.support import ROOT
 
@@ -32,6 +33,7 @@ def test_it_goes_on_after_each_kind_of_trouble_and_leaves_no_process() -> None:
     assert not psutil.pid_exists(sleeper) or psutil.Process(sleeper).status() == psutil.STATUS_ZOMBIE
 
 
+@pytest.mark.slow
 def test_a_search_without_failures_passes_when_the_time_is_up() -> None:
     ran = search("fails --seed 4 --seconds 1")
     assert (ran.returncode, row_of("fails", ran.stdout)[-4:]) == (0, "0 ok")

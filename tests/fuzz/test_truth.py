@@ -105,6 +105,7 @@ def drawn(seed: int) -> tuple[TeacherRun, str]:
     return run, json.dumps(shown_of(run), ensure_ascii=False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_every_claim_is_true(seed: int) -> None:
     run, shown = drawn(seed)
@@ -121,7 +122,7 @@ def test_a_run_that_was_once_wrong(name: str) -> None:
     assert [finding for finding in findings if not finding.is_true] == []
 
 
-@pytest.mark.slow
+@pytest.mark.release("tools")
 @pytest.mark.parametrize(
     ("words", "lie", "kind"),
     [

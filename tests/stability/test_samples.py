@@ -133,6 +133,7 @@ def test_a_log_file_and_a_link_have_the_same_results(sample: Path) -> None:
     assert results(*unpack(link.removeprefix("run#"))) == expected
 
 
+@pytest.mark.slow
 @pytest.mark.server
 @pytest.mark.parametrize(("version", "points"), [(VERSION_2, 4), (VERSION_3, 3)], ids=[VERSION_2.name, VERSION_3.name])
 def test_a_database_keeps_its_room_and_its_points_and_a_chapter_file_opens(

@@ -17,6 +17,8 @@ from webapp.accounts.accounts import Accounts, create_link_token
 from webapp.accounts.oidc import is_allowed
 from webapp.server.limits.retention import wall_ms
 
+pytestmark = pytest.mark.slow
+
 WITHIN_S = 20
 
 
@@ -234,7 +236,6 @@ def test_only_allowed_people_can_sign_in(oidc: MakeSite, provider: str) -> None:
     assert person.name == "teacher"
 
 
-@pytest.mark.slow
 def test_deleting_an_account_without_a_password_needs_a_confirmation(site: Flask, provider: str) -> None:
     be(provider, user="leaver")
     person = Person(site)

@@ -23,6 +23,8 @@ from webapp.i18n.catalog import ENGLISH
 from webapp.runs.replay import pack
 from webapp.runs.scenarios import row_of
 
+pytestmark = pytest.mark.slow
+
 __all__ = ["hall"]
 
 # A teacher's own question, and its right answer.

@@ -61,6 +61,7 @@ def answers_of(server: Server, class_id: str) -> list[tuple[str, int]]:
     return [(event["member"], event["choice"]) for event in events if event["type"] == "voted"]
 
 
+@pytest.mark.slow
 def test_accepted_votes_are_stored_exactly_once(server: Server) -> None:
     own_class = new_class(server)
     own_class.go_live()

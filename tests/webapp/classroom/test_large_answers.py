@@ -28,6 +28,8 @@ from webapp.server.pieces import ZIP_BYTES_PER_FILE
 from webapp.settings import ServerSettings
 from webapp.store.log_store import Entry
 
+pytestmark = pytest.mark.slow
+
 PATHS = ["", "/assignments", "/results", "/results.csv", "/code.zip", "/export", "/members/m1", "/members/m1/results"]
 
 

@@ -37,6 +37,8 @@ from webapp.store.log_store import ClassRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
+pytestmark = pytest.mark.slow
+
 Edit = Callable[[str], str]
 
 
@@ -118,7 +120,6 @@ def doctor(server: Server) -> Callable[..., list[str]]:
     return run
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("edit", [appending, replacing])
 def test_a_healthy_site_has_no_problems(proxy: Proxy, doctor: Callable[..., list[str]], edit: Edit) -> None:
     proxy.edit = edit

@@ -19,6 +19,8 @@ from webapp.lessons.outline import OUTLINE, lesson_before
 from webapp.runs.replay import pack
 from webapp.runs.scenarios import log_of
 
+pytestmark = pytest.mark.slow
+
 SETTINGS = UNLIMITED
 
 each_incident = pytest.mark.parametrize("name", INCIDENTS)

@@ -13,6 +13,8 @@ from webapp.assignments.hand_ins import TICKETS_MAX
 from webapp.course.on_call import STREAK, draw_ticket, judge, look
 from webapp.course.tickets import ALL, QUORUM, REPAIR, Ticket, alter, connect, read, tickets, write
 
+pytestmark = pytest.mark.slow
+
 SCAN = "SELECT * FROM shop.orders;"
 TICKETS = tickets()
 BY_CAUSE: dict[str, Ticket] = {ticket.cause: ticket for ticket in TICKETS}

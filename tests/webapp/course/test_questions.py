@@ -170,6 +170,7 @@ def sentences_of(sample: Prediction) -> Iterator[Sentence]:
     yield from [sample.summary] if sample.summary else (event.sentence for event in card.then)
 
 
+@pytest.mark.release("course")
 @each_kind
 def test_there_are_few_choices_and_none_is_nearly_always_right(drawn: list[Prediction]) -> None:
     for sample in drawn:

@@ -19,6 +19,8 @@ from webapp.i18n.languages import Languages
 from webapp.i18n.translations import TRANSLATIONS, BadTranslation, Translation, fault, read_all, sentences
 from webapp.settings import SettingError, from_environment
 
+pytestmark = pytest.mark.slow
+
 Make = Callable[..., Client]
 
 POLISH = """

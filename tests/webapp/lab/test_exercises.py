@@ -19,6 +19,8 @@ from tests.support.recorded import assert_recorded, checksum
 from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on, text_of
 
+pytestmark = pytest.mark.slow
+
 SCHEDULES = Path(__file__).parent / "schedules"
 
 

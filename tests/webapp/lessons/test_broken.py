@@ -13,6 +13,8 @@ from webapp.lessons.checking import check
 from webapp.lessons.experiment import BrokenLesson
 from webapp.lessons.lesson import Lesson, Library
 
+pytestmark = pytest.mark.slow
+
 Change = Callable[[str], str]
 WRITTEN = "{id: written, kind: operation, where: {type: write, outcome: ok}, after: down}"
 

@@ -147,7 +147,7 @@ def test_a_quick_check_says_what_it_has_left_unchecked(monkeypatch: pytest.Monke
     assert report.hints is None
 
 
-@pytest.mark.slow
+@pytest.mark.release("course")
 def test_a_loophole_is_found_even_if_the_map_is_too_large_to_finish() -> None:
     rules = ("{type: heal}", "{type: crash, node: [n1, n2, n3]}")
     more_moves = ("      - &cherry", "".join(f"      - {rule}\n" for rule in rules) + "      - &cherry")

@@ -88,6 +88,7 @@ def test_translations_have_the_markup_of_the_english_text(lesson: Lesson, transl
         assert reasons == [], translation.language.name
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lesson",
     [

@@ -147,6 +147,7 @@ SETUPS = {
 }
 
 
+@pytest.mark.slow
 @with_seeds(1, fuzz=8)
 @pytest.mark.parametrize("name", SETUPS)
 def test_no_seed_decides_the_answer(name: str, seeds: range) -> None:

@@ -23,6 +23,8 @@ from webapp.lti.comparison import GradeCell, Result
 from webapp.lti.grades import Reconciler
 from webapp.lti.platforms import Platforms
 
+pytestmark = pytest.mark.slow
+
 __all__ = ["hall"]
 
 HOUR_S = 3_600

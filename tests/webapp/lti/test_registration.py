@@ -31,6 +31,8 @@ from webapp.lti.platforms import KEY_FETCHES_PER_MINUTE, Platforms
 from webapp.settings import from_environment
 from webapp.store.platform_store import PlatformStore
 
+pytestmark = pytest.mark.slow
+
 SITE = "http://quorum.example:8000"
 TOOL_CONFIGURATION = "https://purl.imsglobal.org/spec/lti-tool-configuration"
 
@@ -203,7 +205,6 @@ def test_a_site_with_https_fetches_nothing_without_it(tmp_path: Path, odd: OddPl
     assert odd.paths == []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("backend", ["eventlet", pytest.param("gevent", marks=pytest.mark.release("server"))])
 def test_a_real_server_keeps_serving_while_it_waits_over_https(tmp_path: Path, backend: str) -> None:
     """That fails if urllib3 is imported before the backend has patched ssl."""

@@ -81,6 +81,7 @@ def test_a_teacher_gets_each_steps_answer_and_the_run_for_its_still(full: FullCl
     assert json.loads(ending)["digest"] == built_in().get("five-masters").run.digest
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lesson", list(built_in()), ids=lambda lesson: lesson.slug)
 def test_students_get_the_words_of_a_lesson_vote_by_vote(lesson: Lesson) -> None:
     def texts(page: str) -> list[str]:

@@ -25,6 +25,8 @@ from webapp.server.memory import CLASS_ROOM, SOCKET, Memory, Reservation
 from webapp.store.log_store import ClassRow, RoomRow
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
+pytestmark = pytest.mark.slow
+
 
 def busy_rooms(site: Site, address: str, count: int, realm: str | None = None) -> list[str]:
     site.rooms.quotas.address = lambda: address

@@ -20,6 +20,8 @@ from webapp.server.requests import rejected
 from webapp.store.log_store import ClassRow
 from webapp.store.sql_store import SqlClassStore
 
+pytestmark = pytest.mark.slow
+
 # Seconds of virtual time for each second: a beat of 7.5 ms in 5 s.
 STEADY = 0.0015
 LEADER = Compare(Configure(strategy="leader"))
@@ -285,7 +287,6 @@ def test_a_class_sees_the_last_write_and_read_if_a_fast_forward_is_paused(site: 
         assert seen[operation] == truth[operation]
 
 
-@pytest.mark.slow
 def test_a_class_gets_a_summary_of_a_fast_forward(tmp_path: Path) -> None:
     whole = fast_forward(Site(tmp_path / "sandbox"), None)
     summed_up = fast_forward(Site(tmp_path / "class"), "class")

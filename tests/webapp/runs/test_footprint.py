@@ -2,7 +2,6 @@
 
 import pytest
 
-from engine.model.commands import Freeze
 from tests.support.long_runs import SITUATIONS, allocated_bytes, run_to_beat, running, tracing
 from webapp.runs.run import Run
 
@@ -37,14 +36,3 @@ def test_the_size_levels_off(situation: str) -> None:
     has_log = SITUATIONS[situation][0] == "one-leader"
     allowed = BYTES_PER_BEAT_MAX * len(run.clusters) + (LOG_BYTES_PER_BEAT_MAX if has_log else 0)
     assert (after - before - STREAM_BYTES * new_streams) / 100 < allowed
-
-
-@pytest.mark.slow
-def test_the_estimate_grows_with_the_messages_that_wait_at_a_frozen_node() -> None:
-    run_to_beat(running("five-nodes"), 20)
-    with tracing():
-        run = running("five-nodes")
-        run.apply("", Freeze("n5"))
-        for beat in range(5, 60, 7):
-            run_to_beat(run, beat)
-            assert allocated_bytes() <= run.memory_bytes

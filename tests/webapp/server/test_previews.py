@@ -59,7 +59,7 @@ def test_each_run_has_a_current_picture() -> None:
     assert outdated | (previews.saved() - stills.keys()) == set(), "Run `make pictures`."
 
 
-@pytest.mark.slow
+@pytest.mark.release("pictures")
 def test_each_page_in_the_sitemap_has_its_own_preview(site: Site) -> None:
     assert f"Sitemap: {ADDRESS}/sitemap.xml" in get(site, "/robots.txt").text
     urls = listed(get(site, "/sitemap.xml").data)

@@ -25,6 +25,8 @@ from webapp.lessons.lesson import LessonFiles
 from webapp.server.memory import CLASS, Memory, Reservation
 from webapp.store.log_store import ClassEntry, ClassRow
 
+pytestmark = pytest.mark.slow
+
 NOW_MS = 1_700_000_000_000
 MEMBERS = [f"m{number + 1}" for number in range(50)]
 WIDE = "😀" + "a" * 19_999

@@ -17,6 +17,8 @@ from webapp.lessons.experiment import YamlFile
 from webapp.lessons.lesson import HTML_MAX, SHIPPED, LessonFiles, cue_us
 from webapp.lessons.rendering import render
 
+pytestmark = pytest.mark.slow
+
 FILES = {"html": PROSE, "yaml": EXPERIMENT}
 ITEM = {"kind": "lesson", "title": "Mine", "files": FILES}
 PICTURE = "data:image/png;base64,iVBORw0KGgo="
@@ -142,7 +144,6 @@ def test_a_chapter_with_a_bad_lesson_is_refused(server: Server) -> None:
         assert known.call("POST", "chapters", chapter_of(*items)).error["code"] == code
 
 
-@pytest.mark.slow
 def test_it_works_live_and_in_an_assignment_until_the_class_is_deleted(server: Server) -> None:
     work = Assigned(server, [ITEM | {"has_puzzle": False}, ITEM | {"files": SHORT}])
     known, token = work.known, work.known.join("Ada")

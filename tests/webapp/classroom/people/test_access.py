@@ -408,6 +408,7 @@ def test_a_launch_needs_the_platforms_signature_its_browser_and_the_teachers_con
             assert not guarded.send(f"{enter}/teacher", "", data={"token": token, "step": "use"}).ok
 
 
+@pytest.mark.slow
 def test_every_command_refuses_everyone_who_may_not_send_it(guarded: Guarded) -> None:
     with ExitStack() as stack:
         # A connection whose token was refused is in no class. The others are in their own.

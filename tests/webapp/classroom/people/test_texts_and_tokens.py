@@ -182,6 +182,7 @@ def test_a_changed_token_is_invalid(hall: Hall) -> None:
                 hall.classes.access(forgery)
 
 
+@pytest.mark.slow
 @given(st.one_of(st.text(max_size=200), st.binary(max_size=100).map(lambda some: some.decode("latin-1"))))
 def test_garbage_is_not_a_token(text: str) -> None:
     with pytest.raises(Refused, match="bad_token"):

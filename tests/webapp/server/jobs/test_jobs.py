@@ -26,6 +26,8 @@ from webapp.server.jobs.pool import JobLimits, Pool
 from webapp.server.limits.usage import Sender
 from webapp.store.log_store import Entry
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def pool() -> Iterator[Pool]:
@@ -78,7 +80,6 @@ def test_operations_are_one_line_for_the_checker(pool: Pool) -> None:
     assert [op["op"] for op in history["ops"]] == ["w", "w", "w", "r", "r"]
 
 
-@pytest.mark.slow
 def test_staleness_returns_a_map_a_curve_and_measurements(pool: Pool) -> None:
     lines = results_of(pool, PredictStaleness("LNKD-DISK", 3, 1, 1, 5_000, 1, ROW, ENTRIES))
     progress = [line["progress"] for line in lines if "progress" in line]
@@ -100,7 +101,6 @@ def _operations() -> list[dict[str, Any]]:
     return ops
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("job", "code", "field"),
     [
@@ -132,7 +132,6 @@ def test_a_job_stops_when_the_client_disconnects(pool: Pool) -> None:
     assert results_of(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
 
 
-@pytest.mark.slow
 def test_a_crashed_process_is_an_error_and_is_replaced(pool: Pool) -> None:
     pool.warm()
     before = pool.pids
@@ -157,7 +156,6 @@ def test_slow_jobs_are_stopped() -> None:
         pool.close()
 
 
-@pytest.mark.slow
 def test_a_client_that_does_not_read_blocks_no_process() -> None:
     # With the usual low priority, other tests could keep a process from even starting within the limit.
     pool = Pool(children=1, limits=JobLimits(1.5, niceness=0))
@@ -173,7 +171,6 @@ def test_a_client_that_does_not_read_blocks_no_process() -> None:
         pool.close()
 
 
-@pytest.mark.slow
 def test_the_queue_is_limited(pool: Pool) -> None:
     working = [pool.run(lambda: LONG, Sender(address)) for address in ("here", "there")]
     for run in working:
@@ -191,7 +188,6 @@ def test_the_queue_is_limited(pool: Pool) -> None:
     working[1].close()
 
 
-@pytest.mark.slow
 def test_child_processes_end_when_their_parent_is_killed() -> None:
     """These start the usual way. In the other tests, they come from a fork."""
     script = (

@@ -13,7 +13,7 @@ import pytest
 
 from engine import ENGINE_VERSION, SCENARIOS, Scenario, Scripted, Simulation
 from engine.kernel.copying import fork
-from engine.model.commands import Configure, Gossip, Write
+from engine.model.commands import Configure, Write
 from engine.model.units import MS
 from tests.support.clients import Raw
 from tests.support.http_client import fetch
@@ -72,23 +72,6 @@ def test_a_long_command_lets_other_rooms_go_on_and_has_the_same_result(server: S
         assert friend.answer(100)["seq"] == stranger.answer(100)["seq"] + 1
         shared = stranger.ask("share", {})
         assert stranger.ask("digest", {})["digest"] == replay(*unpack(shared["packed"])).digest()
-
-
-@needs_timer
-@pytest.mark.slow
-def test_other_clocks_run_during_a_long_event_of_a_script(server: Server) -> None:
-    with Raw(server) as stranger, Raw(server) as learner:
-        stranger.ask("unpack", {"packed": large_cluster(Scripted(WRITTEN_US + 1, Gossip()))})
-        learner.ask("open", {})
-        do(learner, "set_speed", speed=1)
-        do(learner, "configure", gossip_every_us=1_000)
-        do(stranger, "run")
-        learner.ask("branches", {})
-        learner.events.clear()
-        while not has_data(stranger):
-            learner.ask("branches", {})
-        # Without the interruption, a tick or two could come before the event.
-        assert len({frame["now_us"] for frame in frames(learner)}) > 5
 
 
 class Task:

@@ -88,6 +88,7 @@ def check_page(page: html.HtmlElement) -> None:
             assert not re.match(r"\s*(javascript|data|//|http:)", element.get(name, "")), html.tostring(element)[:200]
 
 
+@pytest.mark.slow
 def test_pages_can_load_what_they_need_and_cannot_be_framed(server: Server) -> None:
     class_id = new_class(server).id
     with Client(server) as viewer:
