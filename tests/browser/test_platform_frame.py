@@ -135,6 +135,8 @@ def test_two_students_share_a_computer(
     # Here, frames share their storage with tabs, as they do if a platform is on the same domain.
     page.goto(moodle.activity_page(moodle.fay, activity))
     work.get_by_role("link", name="Start: Slow mail").click()
+    # If this fails, it prints what the frame shows instead.
+    expect(work.locator("main")).to_contain_text("Ada → n2")
     solve_slow_mail(work)
     until(lambda: week.results()["Fay Test"])
     assert week.results()["Dev Test"] == {}

@@ -19,7 +19,9 @@ import { AttackBoard } from "./attack_board.js";
 import { DesignBoard } from "./design_board.js";
 import { backLink, linkField, linkToCourse, scoreText } from "./labels.js";
 import { challengeLink } from "./links.js";
-import { bestScoreOf, judge, textOf } from "./model.js";
+import { bestScoreOf, judge, TemporaryError, textOf } from "./model.js";
+
+const RETRY_MS = 2000;
 
 /** The slider ends at the furthest moment so far. There, Play lets the attempt continue. */
 class AttemptTravel extends Travel {
@@ -95,6 +97,21 @@ export class Game {
     // Without a server, the first run waits for Python. The learner can already read.
     const story = html`<p>${textOf(challenge, "story")}</p><p>${textOf(challenge, "goal")}</p>`;
     show(html`<div class="frame-story">${story}</div>`, this.frame.part("text"));
+    for (;;) {
+      try {
+        return await this.load(solution);
+      } catch (error) {
+        // A server that's busy or restarting must not look like a broken link. So a challenge on screen waits.
+        if (!(error instanceof TemporaryError && this.app.root.isConnected)) throw error;
+        toast(t("link.lost"));
+        await new Promise((done) => setTimeout(done, RETRY_MS));
+      }
+    }
+  }
+
+  /** Get the first run from the engine, and draw it. @param {Solution} [solution] */
+  async load(solution) {
+    const { challenge } = this;
     // Anyone can write a link, so its best solution has to be proven.
     if (!challenge.slug && challenge.best) {
       const { won } = await judge(challenge, challenge.best);

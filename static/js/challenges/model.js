@@ -47,6 +47,7 @@
  * @property {() => void} focusUndo
  * @property {() => void} draw
  */
+import { mayRetry } from "../lib/class_requests.js";
 import { send } from "../lib/http.js";
 import { t, textOr } from "../lib/words.js";
 
@@ -64,9 +65,13 @@ export async function judge(challenge, solution) {
   const answer = await (challenge.kind === "break"
     ? send("challenges/attack", { space: challenge.space, faults: solution })
     : send("challenges/design", { challenge: challenge.slug, design: solution }));
-  if (!answer.done) throw new Error(answer.error?.sentence ?? t("challenges.offline"));
-  return /** @type {any} */ (answer);
+  if (answer.done) return /** @type {any} */ (answer);
+  const reason = answer.error?.sentence ?? t("challenges.offline");
+  throw mayRetry(answer, Infinity) ? new TemporaryError(reason) : new Error(reason);
 }
+
+/** The server is busy or can't be reached, so the same request may work later. */
+export class TemporaryError extends Error {}
 
 /**
  * Play from the moment on screen to the end, and mark the operation that decided the attempt.

@@ -139,3 +139,18 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
   await finish(student);
   await student.shows(RESULT, "the best possible Ben read apple");
 });
+
+test("a challenge opens although its first request gets no answer, but a damaged link says so", async () => {
+  const page = await open("challenges/slow_mail");
+  const { fetch } = page.window;
+  page.window.fetch = () => {
+    page.window.fetch = fetch;
+    return Promise.reject(new TypeError("Failed to fetch"));
+  };
+  page.window.location.hash = "#again";
+  await page.announces("Reconnecting");
+  await page.shows(OPTION, "Ada → n2");
+
+  page.window.location.hash = new URL(custom({ nodes: 0 }, [{ kind: "crash" }]), SERVER).hash;
+  await page.shows(".problem", "Check that the link is complete");
+});
