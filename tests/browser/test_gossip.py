@@ -20,7 +20,8 @@ from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
-SEEDS = 2
+# With fewer runs, the share of messages that are off their lines depends on luck.
+SEEDS = 6
 
 Moves = Sequence[Sequence[Command]]
 
