@@ -36,7 +36,7 @@
   window.requestAnimationFrame = (draw) => {
     if (waiting.push(draw) === 1) frameTimer = setTimeout(drawFrame, FRAME_MS);
   };
-  // This replaces what pages.py does for other tests.
+  // This replaces what virtual_time.py does for other tests.
   window.drawsLessOften = true;
 
   /** Return the texts on the screen that no person should see. */

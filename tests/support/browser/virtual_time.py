@@ -19,7 +19,8 @@ _CLOCK = _script("browser/virtual_time.js")
 _ROOM = _script("page/virtual_time.js") + _CLOCK
 
 # The theme of the docs also cancels frames, so it keeps the browser's own functions.
-INSTALL = f"""if (!window.skipTime && !location.pathname.includes("/docs/")) {{
+# The monkey decides by itself when a page draws.
+INSTALL = f"""if (!window.skipTime && !window.drawsLessOften && !location.pathname.includes("/docs/")) {{
   {_script("page/frames.js")}
   {_CLOCK}
   install(drawLessOften);
