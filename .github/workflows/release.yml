@@ -24,7 +24,7 @@ jobs:
         env:
           JOBS: ${{ inputs.jobs }}
 
-  # Together, the jobs take longer than a runner may. So each has its own.
+  # Each job has its own runner, so they all run at the same time.
   # As root, the jobs install the programs that they need. A runner is thrown away afterward.
   test-release:
     name: ${{ matrix.job }}

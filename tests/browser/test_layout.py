@@ -1,6 +1,7 @@
 """Every page with a cluster fits the windows that people have, at rest and with messages in flight.
 
-tests/support/browser/layout.py has the rules. CI measures a few kinds of pages, in two windows.
+tests/support/browser/layout.py has the rules. A release draws a few cases of each test. In CI, test_pages.py
+measures the sandbox and a lesson.
 """
 
 from collections.abc import Iterable, Iterator
@@ -39,8 +40,7 @@ pytestmark = pytest.mark.browser
 
 LANGUAGES = {language.code: language for language in Languages(TRANSLATIONS)}
 
-# The language and the windows of each way to run a test.
-SAMPLE = ("en", ("1366x650", "360x640"))
+# The windows for each language.
 THOROUGH = {"en": (*WINDOWS, *SCROLLING_WINDOWS), "es": ("360x640",), "zh-Hans": ("360x640",)}
 NEEDS = {"zh-Hans": [needs_chinese_font]}
 
@@ -51,15 +51,14 @@ CLUSTER = ".stage .node, .spacetime svg, .ring svg, .world > figure li, .workshe
 JOB_WITHIN_MS = 90_000
 
 
-def each(names: Iterable[str], *, sample: str | None = None) -> pytest.MarkDecorator:
-    """Run a test for each name in each language. CI only runs the sample, and a release draws a few of the others."""
+def each(names: Iterable[str]) -> pytest.MarkDecorator:
+    """Run a test for each name in each language."""
     cases = [
         pytest.param(name, (tag, sizes), marks=[pytest.mark.release("layout"), *NEEDS.get(tag, ())], id=f"{name}-{tag}")
         for name in names
         for tag, sizes in THOROUGH.items()
     ]
-    samples = [pytest.param(sample, SAMPLE, id=f"{sample}-sample")] if sample else []
-    return pytest.mark.parametrize(("name", "visitor"), samples + cases, indirect=["visitor"])
+    return pytest.mark.parametrize(("name", "visitor"), cases, indirect=["visitor"])
 
 
 @dataclass

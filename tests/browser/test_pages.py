@@ -1,5 +1,6 @@
 """What only a browser sees of the main pages. These tests only look, so they share each page."""
 
+from itertools import cycle
 from urllib.parse import urlsplit
 
 import pytest
@@ -48,7 +49,7 @@ def test_it_fits_a_laptop_and_a_phone(look_at: Look, path: str) -> None:
             assert faults_of(page) == {}
 
 
-@pytest.mark.parametrize(("path", "scheme"), zip(PAGES, 4 * ("dark", "light"), strict=False))
+@pytest.mark.parametrize(("path", "scheme"), list(zip(PAGES, cycle(("dark", "light")))))
 def test_it_is_accessible(look_at: Look, path: str, scheme: str) -> None:
     check_accessible(look(look_at, path, PHONE if scheme == "dark" else DESKTOP, scheme))
 

@@ -12,8 +12,6 @@ from engine.model.units import MS
 from engine.model.values import Version
 from tests.support.scenario_transcripts import Run
 
-# Rooms use random seeds, so a claim has to hold for more than one.
-
 
 def scenario_of(test: str) -> str:
     return test.removeprefix("test_").replace("_", "-")
@@ -407,4 +405,5 @@ def test_every_scenario_has_a_test() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_claims_hold_with_another_seed(name: str) -> None:
+    """Rooms use random seeds, so a claim has to hold for more than one."""
     CLAIMS[name](Run(name, 2))

@@ -46,10 +46,6 @@ def do(client: Raw, kind: str, /, **fields: Any) -> None:
     assert answer["accepted"], answer
 
 
-def frames(client: Raw) -> list[dict[str, Any]]:
-    return [event[1] for event in client.events if event[0] == "frame"]
-
-
 def has_data(client: Raw) -> bool:
     return bool(select.select([client.socket.sock], [], [], 0)[0])
 
