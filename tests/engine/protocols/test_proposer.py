@@ -151,6 +151,13 @@ def test_another_majority_can_promise_if_a_replica_never_catches_up() -> None:
         assert steps(cluster, "op2") == "prepare catch_up prepare propose read: quorum_reached"
 
 
+def test_a_catch_up_also_waits_for_the_distance_to_the_farthest_replica() -> None:
+    cluster = cassandra(timeout_us=200 * MS, distance_us=MS).run(lose("commit", "n2"), claim(), 30, SERIAL_READ)
+    assert any("catch_up" in steps(cluster.run(1), "op2") for _ in range(10))
+    # Without the distance, the wait is 4 ms.
+    assert cluster.timers("n1")[0] == (5, "RoundDue")
+
+
 def test_the_read_repairs_a_missed_plain_write_unless_repair_is_off() -> None:
     cluster = cassandra(read_repair="async").run(stored("n1 n3", PEAR), stored("n2", APPLE))
     assert cluster.trace(SERIAL_READ, 20, only="commit paxos_repair outcome") == [
