@@ -44,6 +44,11 @@ const shownAt = (/** @type {Page} */ page) => page.one(".frame").quorumscope.vie
 const dotCount = (/** @type {Page} */ page) => page.one(".marks .moves.holes").getAttribute("d").split("M").length - 1;
 const movesOf = (/** @type {Page} */ page) => page.texts(".frame-story .challenge-moves li");
 
+const HALVES = custom(
+  { nodes: 4, settings: { versions: "counter", w: 2, r: 2 }, operations: [write(), read()], old_value: "apple" },
+  ["n1", "n2"].map((target) => ({ kind: "crash", target, turn: 0 })),
+);
+
 test("a learner's score is saved, but not that of a shared solution", async () => {
   const page = await open("challenges/slow_mail");
   await page.press(OPTION, "Ada → n2");
@@ -58,6 +63,18 @@ test("a learner's score is saved, but not that of a shared solution", async () =
   await friend.press(".stage-actions[data-client=B] button:not([aria-disabled])");
   await until(() => shownAt(friend) === rangeOf(friend).to_us);
   assert.deepEqual(Object.entries(friend.localStorage), [["quorumscope.classes", "[]"]]);
+});
+
+test("a move in the past drops the later ones", async () => {
+  const page = await open(HALVES);
+  await pick(page, "n1", 1);
+  await operate(page, "A");
+  await pick(page, "n3", 2);
+  await pick(page, "n4", 3);
+  await page.fill(".track input", "0");
+  await page.shows(".challenge-steps [aria-current]", "Ada writes");
+  await pick(page, "n2", 2);
+  assert.deepEqual(movesOf(page), ["Crash n1 during step 1", "Crash n2 during step 1"]);
 });
 
 test("Undo takes back a miss, which then doesn't count", async () => {

@@ -1,6 +1,7 @@
 /** The course's page, the learner's progress, and a chapter's questions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { storedName } from "../../../static/js/learner/numbered_questions.js";
 import { LESSON_COUNT } from "../../support/page/course.js";
 import { openPage, until } from "../../support/page/page.js";
 
@@ -146,6 +147,28 @@ const withAnswers = (answers, more, id = ID) => ({
 
 /** Chapter 3's check, at its decision. With this seed, Ada has seen FAIL. */
 const AT_DECISION = { seed: "2", 2: "right", 4: "right", "after-unknown": "right" };
+
+test("after a miss, the check mark takes three right answers of that kind", async () => {
+  const kinds = ["failover_cause", "enough_acks", "newest_reply", "after_restart"];
+  const right = Object.fromEntries(kinds.map((kind) => [storedName(ID, kind), "right"]));
+  const saved = withAnswers({ seed: "0", tries: "4", ...right });
+  const page = await openPage(FIRST_QUESTIONS, { saved, isReady: isAsked });
+  const storedAnswers = () => JSON.parse(page.localStorage.getItem("quorumscope.progress")).lessons[ID].answers;
+  await answer(page, "after_ok", 0, false);
+  page.one("#go").click();
+  await page.reads("#score", "You got 4 of 5 right.");
+  assert.notEqual(page.one(MARK).dataset.state, "done");
+
+  await page.press("#missed button");
+  for (const remark of ["2 more like this", "One more like this", "That’s right."]) {
+    await until(() => page.all("#choices input:not([disabled])").length);
+    await answer(page, "after_ok", Number(storedAnswers()[`retries-${storedName(ID, "after_ok")}`]), true);
+    await page.shows("#verdict", remark);
+    page.one("#go").click();
+  }
+  await page.shows("#score.solved-note", "This chapter is done. It took you 8 tries for 5 questions.");
+  assert.equal(page.one(MARK).dataset.state, "done");
+});
 
 test("a wrong decision plays its own run, and leads to its lesson, which leads back to a new question", async () => {
   const saved = withAnswers({ ...AT_DECISION, seed: "3" }, {}, "questions-failures");
