@@ -61,7 +61,7 @@ help:
 	@echo "make check        run only the linters, the type checkers, and the rules for imports, and build the docs"
 	@echo "make format       format the Python, JavaScript, and CSS"
 	@echo "make generate     update the files that are made from the code, write dist/messages.pot, and check all translations"
-	@echo "make pictures     for a release, update the previews of links and the README's animation"
+	@echo "make pictures     for a release, update the previews of links, the stills, and the README's animation"
 	@echo "make bench        print the engine's figures, or those of one benchmark: NAME=load ARGS='--viewers 100'"
 	@echo "                  ($(BENCHMARKS))"
 	@echo "make lock         update requirements/ after a change to pyproject.toml. For the newest versions: ARGS=--upgrade"
