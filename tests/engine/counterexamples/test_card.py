@@ -28,6 +28,8 @@ from tests.support.seeds import IS_FUZZING, each_seed, with_seeds
 from webapp.guarantees.counterexamples import break_guarantee
 from webapp.i18n.catalog import ENGLISH
 
+pytestmark = pytest.mark.slow
+
 ELECTING_WITH_SESSION = {"strategy": "leader", "w": 1, "failover_us": 50_000, "session": "version"}
 
 
@@ -89,7 +91,6 @@ def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int)
             assert settings.nodes < 3 or sentences_of(answer.fix.run)[-1].startswith("Same "), promise
 
 
-@pytest.mark.slow
 @with_seeds(25, fuzz=25)
 def test_each_caveat_on_the_card_has_a_run_that_shows_it(seeds: range) -> None:
     sloppy = {"n": 3, "sloppy": True, "versions": "vector", "tombstone_gc": "timeout"}
@@ -123,7 +124,6 @@ def test_each_caveat_on_the_card_has_a_run_that_shows_it(seeds: range) -> None:
     assert IS_FUZZING or CAVEATS.keys() - shown == {"racing_conditions"}
 
 
-@pytest.mark.slow
 @each_seed(3, fuzz=2)
 def test_the_search_breaks_no_check_mark(seed: int) -> None:
     settings = random_cluster(seed)
@@ -132,7 +132,6 @@ def test_the_search_breaks_no_check_mark(seed: int) -> None:
             assert find(Claim(name, settings).space, runs_max=300 if IS_FUZZING else 50).counterexample is None, promise
 
 
-@pytest.mark.slow
 @with_seeds(1, fuzz=5)
 def test_random_runs_keep_a_guarantee_without_a_waived_need(seeds: range) -> None:
     waived = [
@@ -235,7 +234,6 @@ def test_the_card_only_speaks_of_the_fewest_faults_if_the_search_can_tell() -> N
     assert break_guarantee(Claim("one_winner", cluster()), print).has_fewest_faults is None
 
 
-@pytest.mark.slow
 def test_a_large_cluster_gets_its_known_violation_however_many_faults_that_takes() -> None:
     answer = break_guarantee(Claim("fresh_reads", cluster(22, w=11, r=11)), print)
     assert sentences_of(answer.broken)[-1].startswith("That read is stale")

@@ -21,6 +21,8 @@ from tests.support.search_cases import space_for, unsafe
 from tests.support.seeds import IS_FUZZING, each_seed
 from webapp.cli.run import parse_operations
 
+pytestmark = pytest.mark.slow
+
 UNSAFE = dict(unsafe())
 # Without its plan, each of these takes seconds or minutes.
 HARD = (
@@ -128,7 +130,6 @@ def test_a_known_violation_is_a_run_of_the_search_space_with_exactly_its_faults(
     assert judge_objects(space, found.scenario)
 
 
-@pytest.mark.slow
 def test_a_known_violation_has_more_than_three_faults_unless_the_caller_limits_them() -> None:
     settings = {"strategy": "leader", "failover_us": 50_000, "confirmed_reads": True, "guarantee": "monotonic_reads"}
     found = qs.find(nodes=7, faults=FAULT_KINDS, runs_max=1, **settings).counterexample
@@ -149,7 +150,6 @@ def test_a_known_violation_only_has_the_fewest_faults_once_all_runs_with_fewer_a
     )
 
 
-@pytest.mark.slow
 def test_a_run_with_fewer_faults_replaces_a_known_violation() -> None:
     space = UNSAFE["28 no_lost_writes without levels_overlap"]
     found = find(space).counterexample

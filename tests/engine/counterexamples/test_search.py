@@ -21,6 +21,8 @@ from webapp.runs import replay
 from webapp.runs.replay import pack, replay_strictly, unpack
 from webapp.runs.scenarios import log_of
 
+pytestmark = pytest.mark.slow
+
 UNSAFE = dict(unsafe())
 QUICK = (
     "leader_knows_all",
@@ -38,7 +40,6 @@ def sampled(names: dict[str, object]) -> list[object]:
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", sampled(UNSAFE))
 def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> None:
     # A wiped node has to get from a new leader to an old one, which takes up to five faults.
@@ -52,7 +53,6 @@ def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> N
     assert found.verdict == verdict_of(UNSAFE[name].guarantee, changes, sim)
 
 
-@pytest.mark.slow
 def test_safe_settings_have_none() -> None:
     result = find(space_for(RULES[0]), 1)
     assert (result.status, result.depth) == ("none", 1)

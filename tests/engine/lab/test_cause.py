@@ -22,6 +22,8 @@ from tests.support.recorded import assert_recorded
 from webapp.i18n.catalog import ENGLISH
 from webapp.lab.feedback import text_of
 
+pytestmark = pytest.mark.slow
+
 # An example adds methods to the last two classes.
 PROTOCOL = """\
 from quorumscope.lab import Client, Failed, Message, Node, Timeout

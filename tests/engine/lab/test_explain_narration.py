@@ -6,6 +6,8 @@ from engine.lab.explain.narration import label_of, short
 from engine.lab.runtime.api import Message
 from engine.lab.runtime.data import LEARNER_MODULE
 
+pytestmark = pytest.mark.slow
+
 
 class Pair(Message):
     __module__ = LEARNER_MODULE

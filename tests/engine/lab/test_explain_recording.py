@@ -14,6 +14,8 @@ from engine.model.sentence import Sentence
 from tests.support.lab_protocols import solution
 from webapp.lab.exercises import exercises
 
+pytestmark = pytest.mark.slow
+
 STORE = "self.disk[key] = value"
 WRITE = TimedCommand(1, Write("A", "x", "apple"))
 READ = TimedCommand(50_000, Read("B", "x"))

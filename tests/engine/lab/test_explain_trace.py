@@ -14,6 +14,8 @@ from engine.lab.runtime.program import Program
 from engine.lab.search.run import Action, ScheduledRun
 from tests.support.lab_protocols import exercise_with
 
+pytestmark = pytest.mark.slow
+
 # The body of ``write`` begins in line 10.
 PROTOCOL = """\
 from quorumscope.lab import Client, Node

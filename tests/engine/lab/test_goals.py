@@ -18,6 +18,8 @@ from engine.lab.runtime.goals import (
 )
 from engine.lab.runtime.process import Event, Outcome
 
+pytestmark = pytest.mark.slow
+
 
 def invoke(text: str, number: int = 0) -> Event:
     client, *call = text.split()

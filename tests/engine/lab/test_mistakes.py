@@ -5,6 +5,8 @@ import pytest
 from tests.support.lab_protocols import solution
 from webapp.lab.feedback import report_on
 
+pytestmark = pytest.mark.slow
+
 GET = "        return self.disk.get(key)\n"
 PUT = "        self.disk[key] = value\n"
 READ = '        return await self.ask("n1", Get(key))\n'

@@ -10,6 +10,8 @@ from tests.support.lab_protocols import exercise_with, outcomes, solution
 from webapp.lab.exercises import read_exercise
 from webapp.lab.feedback import text_of
 
+pytestmark = pytest.mark.slow
+
 CHECK = "Check('one', ['A write x apple', 'B read x'], nodes=1, steps=1000)"
 RAFT = (ROOT / "examples" / "raft.py").read_text()
 # The three rules that the starting code lacks.
@@ -72,7 +74,6 @@ def test_the_guide_has_the_example() -> None:
     assert f"\n\n{example}\n\n" in RAFT
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "missing",
     ["votes", *(pytest.param(name, marks=pytest.mark.release("engine")) for name in ("late messages", "figure 8", ""))],

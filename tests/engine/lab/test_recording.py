@@ -17,6 +17,8 @@ from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
 from webapp.static_site.browser.lab import answer
 
+pytestmark = pytest.mark.slow
+
 WRITE = {"type": "write", "client": "A", "key": "x", "value": "apple"}
 READ = {"type": "read", "client": "B", "key": "x"}
 
@@ -141,7 +143,6 @@ def test_a_step_with_many_messages_has_few_sentences() -> None:
     assert (len(sentences), more["facts"]["count"], returns["code"]) == (13, 40, "exercise.step.returns")
 
 
-@pytest.mark.slow
 def test_a_failure_with_too_many_messages_keeps_its_problem() -> None:
     source = solution("one-node", "self.disk[key] = value", "[self.send('n1', Get(i)) for i in range(1000)]")
     report = ask("check", "one-node", source)

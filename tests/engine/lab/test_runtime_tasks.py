@@ -9,6 +9,8 @@ from engine.lab.runtime.data import Mistake, Payload
 from engine.lab.runtime.process import Event, Process
 from engine.lab.runtime.program import Program
 
+pytestmark = pytest.mark.slow
+
 PROTOCOL = """\
 import asyncio
 from quorumscope.lab import Client, Failed, Node

@@ -15,6 +15,8 @@ from tests.support.lab_protocols import PRIMARY_BACKUP, exercise_with, solution
 from tests.support.recorded import assert_recorded
 from webapp.lab.exercises import exercises
 
+pytestmark = pytest.mark.slow
+
 ALL_FAULTS = exercise_with("LongRuns(faults=['restart', 'crash', 'duplicate', 'loss', 'timeout'], faults_max=6)")
 CASES = {name: (solution(name), exercise.file, 6) for name, exercise in list(exercises().items())[-3:]}
 CASES["all faults"] = PRIMARY_BACKUP, ALL_FAULTS, 30

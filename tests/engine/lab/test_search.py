@@ -17,6 +17,8 @@ from tests.support.lab_protocols import ABD, MUTATIONS, PRIMARY_BACKUP, exercise
 from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
 
+pytestmark = pytest.mark.slow
+
 TWO_WRITES = ["A write x apple", "A write x pear", "B read x"]
 
 
@@ -61,7 +63,6 @@ SMALL = (
 )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SOURCES)
 @pytest.mark.parametrize(
     "check",
@@ -113,7 +114,6 @@ def test_there_is_progress_until_the_end() -> None:
     assert percents == sorted(percents) and len(set(percents)) >= 5
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("name", "old", "new"), MUTATIONS[::12])
 def test_a_shrunk_run_only_has_messages_that_were_sent_and_faults_that_are_allowed(
     name: str, old: str, new: str
@@ -132,7 +132,6 @@ def test_a_shrunk_run_only_has_messages_that_were_sent_and_faults_that_are_allow
     assert {*faults} <= {*result.check.faults} and len(faults) <= result.check.faults_max
 
 
-@pytest.mark.slow
 def test_a_long_run_is_shrunk_to_what_its_failure_needs() -> None:
     workload = "lambda: ['D write y fig', 'A write x apple', *['B read x', 'D read y', 'C read x'] * 3]"
     checks = f"LongRuns(workload={workload}, nodes=[5, 5, 5, 5, 3], faults=['duplicate'])"

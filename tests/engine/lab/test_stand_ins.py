@@ -10,6 +10,8 @@ from engine.lab.runtime.data import Mistake
 from engine.lab.runtime.environment import BAD_LUCK_BITS, EPOCH_S, BadLuck, Environment, UnluckyRandom
 from engine.lab.runtime.modules import Modules
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def modules() -> Modules:

@@ -9,6 +9,8 @@ from engine.lab.runtime.environment import Environment
 from tests.support.lab_protocols import ABD, exercise_with, outcomes, solution, with_store
 from webapp.lab.feedback import report_on
 
+pytestmark = pytest.mark.slow
+
 IMPORTS = "import asyncio, datetime, functools, hashlib, random, re, secrets, string, sys, time, uuid\n"
 PUT = "Put(key, version, value)"
 QUORUM = f"self.quorum({PUT}, self.majority)"
@@ -80,7 +82,6 @@ def _sleeps_before_storing(guard: str) -> str:
     return IMPORTS + source
 
 
-@pytest.mark.slow
 def test_other_handlers_run_during_a_sleep_unless_there_is_a_lock(monkeypatch: pytest.MonkeyPatch) -> None:
     check = "Check('two', ['A write x apple', 'B write x pear', 'C read x', 'C read x'], nodes=1, steps=2000)"
     assert outcomes(_sleeps_before_storing("async with vars(self).setdefault('lock', asyncio.Lock())"), check) == ["ok"]
@@ -131,7 +132,6 @@ def test_timestamps_only_order_the_writes_of_one_client(clock: str) -> None:
 # Luck
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("tie_breaker", "word"),
     [
@@ -154,7 +154,6 @@ def test_a_rare_branch_is_tried(condition: str) -> None:
     assert outcomes(source, "Check('one', ['A write x apple', 'B read x'], steps=4000)") == ["exercise.read.stale"]
 
 
-@pytest.mark.slow
 def test_bad_luck_is_not_blamed_for_another_bug() -> None:
     source = with_store(f"random.random()\nawait self.quorum({PUT}, 1)", IMPORTS)
     for name in "ab":
@@ -194,7 +193,6 @@ TO_ANY = "self.send(random.choice(self.peers), Share(self.disk))"
         (f"if 0 < self.rounds < 5:\n    {TO_ALL}", ["loss"], "exercise.problem.diverged"),
     ],
 )
-@pytest.mark.slow
 def test_gossip_has_to_outlast_bad_luck(on_timer: str, faults: list[str], word: str) -> None:
     check = f"Check('one', ['A write x apple'], faults={faults}, faults_max=20, may_wait=['write'], steps=4000)"
     assert outcomes(_gossip(on_timer), check, 'GOAL = "convergence"') == [word]

@@ -12,6 +12,8 @@ from engine.lab.runtime.program import Program
 from tests.support.lab_protocols import ABD, FAST_READS, exercise_with, outcomes, solution, with_store
 from webapp.lab.feedback import report_on
 
+pytestmark = pytest.mark.slow
+
 GET = "        return self.disk.get(key)\n"
 READ = '        return await self.ask("n1", Get(key))\n'
 GOSSIP = "        for peer in self.peers:\n            self.send(peer, Share(self.disk))\n"
@@ -145,7 +147,6 @@ def test_a_client_can_poll_for_the_work_of_a_timer() -> None:
     assert outcomes(source, 'Check("polls", ["A read x"], steps=2000)') == ["ok"]
 
 
-@pytest.mark.slow
 def test_messages_that_multiply_are_unknown_and_never_ok(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("engine.lab.search.examine.STEPS_FOR_RUNS_MIN", 1000)
     source = _protocol(
@@ -191,7 +192,6 @@ ORDINARY = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("few_runs")
 @pytest.mark.parametrize("name", ORDINARY)
 def test_ordinary_python_passes(name: str) -> None:

@@ -17,6 +17,8 @@ from tests.support.seeds import with_seeds
 from tests.support.worksheets import offered, random_tap
 from webapp.content.worksheets import WORKSHEETS
 
+pytestmark = pytest.mark.slow
+
 
 class Answer(NamedTuple):
     """The ``reason`` is the code of the sentence, without its topic. ``before`` and ``after`` are pictures."""

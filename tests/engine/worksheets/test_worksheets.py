@@ -24,6 +24,8 @@ from tests.support.worksheets import offered, tap_at_random
 from webapp.content.worksheets import WORKSHEETS
 from webapp.i18n.catalog import ENGLISH, sentence
 
+pytestmark = pytest.mark.slow
+
 
 def check(problem: Problem, taps: Sequence[object] = ()) -> WorksheetView:
     """Work a problem as in a check, and see that everything it says has a text with these facts."""

@@ -6,6 +6,8 @@ from flask import Flask
 from tests.support.accounts import MakeSite, Person
 from webapp.classroom.registry import Classes
 
+pytestmark = pytest.mark.slow
+
 
 def listed(person: Person, token: str) -> dict:
     received = person.ask("/classes/mine", "POST", tokens=[token]).json
@@ -99,7 +101,6 @@ def test_other_sites_cannot_add_a_class_to_your_account(site: Flask) -> None:
     assert mine.classes() == {}
 
 
-@pytest.mark.slow
 def test_deleting_the_account_keeps_the_classes_for_everyone_with_a_token(site: Flask) -> None:
     mine = Person(site).enter("Leaving")
     made = mine.start_class()

@@ -11,6 +11,8 @@ from tests.support.accounts import PASSWORD, MakeSite, Person
 from webapp.cli import main
 from webapp.store.opening import open_file
 
+pytestmark = pytest.mark.slow
+
 SITE = "https://school.example/quorum"
 
 

@@ -12,6 +12,8 @@ from webapp.accounts.passwords import HASHER
 from webapp.i18n.text_validation import lookalike_key
 from webapp.server.limits.retention import DAY_MS, wall_ms
 
+pytestmark = pytest.mark.slow
+
 
 def accounts(site: Flask) -> Accounts:
     found: Accounts = site.extensions["site"][Accounts]
@@ -168,7 +170,6 @@ def test_one_address_cannot_lock_anyone_else_out() -> None:
     assert attempts(throttle, attacker) == 79, "many names don't help, either"
 
 
-@pytest.mark.slow
 def test_an_invitation_works_once_and_expires(make_site: MakeSite) -> None:
     site = make_site(sign_up="invited")
     store, now_ms = accounts(site).store, wall_ms()
@@ -226,7 +227,6 @@ def test_a_reset_link_works_once_and_ends_all_sessions(site: Flask) -> None:
     assert "link has expired" in again.problem
 
 
-@pytest.mark.slow
 def test_invitations_and_reset_links_are_not_interchangeable(make_site: MakeSite) -> None:
     site = make_site(sign_up="invited")
     store, now_ms = accounts(site).store, wall_ms()

@@ -11,6 +11,8 @@ from tests.support.accounts import MakeSite, Person
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import COOKIE, IDLE_DAYS, local
 
+pytestmark = pytest.mark.slow
+
 
 def accounts(site: Flask) -> Accounts:
     found: Accounts = site.extensions["site"][Accounts]
@@ -41,7 +43,6 @@ def test_visitors_who_do_not_sign_in_get_no_cookie(site: Flask) -> None:
         assert not visitor.get(path).headers.getlist("Set-Cookie"), path
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "base", "secure"),
     [

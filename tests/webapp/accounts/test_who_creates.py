@@ -16,6 +16,8 @@ from tests.support.server import Server
 from webapp.classroom.registry import Classes
 from webapp.server.http.network import network_address
 
+pytestmark = pytest.mark.slow
+
 STRANGER = "203.0.113.7"
 CONTACT = '<a href="mailto:it@school.example"'
 
@@ -123,7 +125,6 @@ def server(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Server]:
         yield server
 
 
-@pytest.mark.slow
 @pytest.mark.server
 def test_a_real_server_knows_its_own_port_and_the_version_of_http(server: Server) -> None:
     new_class(server)

@@ -20,6 +20,8 @@ from webapp.classroom.own_chapters import editing
 from webapp.classroom.own_chapters.own_lessons import slug_in
 from webapp.lessons.lesson import LessonFiles
 
+pytestmark = pytest.mark.slow
+
 
 def own_lesson(experiment: str, title: str = "Mine", **fields: Any) -> LessonItem:
     return LessonItem(title=title, files=LessonFiles(html="", yaml=experiment), **fields)

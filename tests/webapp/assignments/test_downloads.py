@@ -3,6 +3,8 @@
 import io
 from zipfile import ZipFile
 
+import pytest
+
 from tests.support.gradebook import ADA, BEN, CLEO, EXERCISE, LESSON, OWN_QUESTION, Gradebook
 from webapp.assignments import results
 from webapp.classroom.model import commands as c
@@ -10,6 +12,8 @@ from webapp.classroom.model import events
 from webapp.classroom.model.chapters import ExerciseItem
 from webapp.i18n.catalog import ENGLISH
 from webapp.server.pieces import zip_pieces
+
+pytestmark = pytest.mark.slow
 
 
 def table(book: Gradebook, decimal: results.DecimalMark = "point") -> list[str]:

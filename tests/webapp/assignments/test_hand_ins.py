@@ -46,6 +46,8 @@ from webapp.runs.scenarios import row_of, with_settings
 from webapp.server.jobs import Answer, Job, last_line
 from webapp.store.log_file import read_log
 
+pytestmark = pytest.mark.slow
+
 SETTINGS = UNLIMITED
 
 START, STEPS = puzzle()

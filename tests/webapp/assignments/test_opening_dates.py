@@ -13,6 +13,8 @@ from webapp.classroom.model import events
 from webapp.classroom.model.commands import Assign
 from webapp.lti import comparison
 
+pytestmark = pytest.mark.slow
+
 SETTINGS = UNLIMITED
 
 
@@ -47,7 +49,6 @@ def test_before_it_opens_a_chapter_gets_no_new_grade_and_keeps_the_points_that_i
     assert points() == [1, 1]
 
 
-@pytest.mark.slow
 def test_no_request_gives_a_student_anything_of_a_chapter_that_has_not_opened(server: Server) -> None:
     work = Assigned(server, [OWN_ITEMS[MY_QUESTION], OWN_LESSON | {"id": "mine"}, OWN_ITEMS[LESSON]])
     known = work.known

@@ -8,6 +8,8 @@ from webapp.classroom.model import commands as c
 from webapp.classroom.model import events
 from webapp.classroom.model.chapters import ChallengeItem, Item, LessonItem, QuestionItem, SandboxItem
 
+pytestmark = pytest.mark.slow
+
 # Points
 
 

@@ -19,6 +19,8 @@ from webapp.runs.replay import pack
 from webapp.runs.scenarios import row_of
 from webapp.server.jobs import Answer, Job
 
+pytestmark = pytest.mark.slow
+
 __all__ = ["hall"]
 
 LESSON = LessonItem(name=SLUG)

@@ -15,6 +15,8 @@ from webapp.runs.commands import Pause
 from webapp.runs.scenarios import text_of
 from webapp.store.log_store import Entry, RoomRow
 
+pytestmark = pytest.mark.slow
+
 GOAL = msgspec.convert(
     {"id": "down", "kind": "node", "where": {"status": "down"}, "at_least": 2, "together": True}, Goal
 )

@@ -37,6 +37,8 @@ from webapp.settings import from_environment
 from webapp.store.backup import read_backup, write_backup
 from webapp.store.opening import open_file
 
+pytestmark = pytest.mark.slow
+
 # Few of each, so that the steps of a history affect each other.
 NAMES = st.sampled_from(["Cam", "Dev", "Eli"])
 CHAPTERS = ["replication", "quorums", OWN]
@@ -330,7 +332,6 @@ def test_random_terms_keep_access_and_points(new_term: Callable[[], RandomTerm])
     run_state_machine_as_test(new_term, settings=fewer)
 
 
-@pytest.mark.slow
 def test_work_stays_on_time_if_its_chapter_was_deleted_for_a_while(
     new_term: Callable[[], RandomTerm], request: pytest.FixtureRequest
 ) -> None:
@@ -347,7 +348,6 @@ def test_work_stays_on_time_if_its_chapter_was_deleted_for_a_while(
     term.check_csv()
 
 
-@pytest.mark.slow
 def test_a_restore_brings_back_a_link_that_no_one_had_seen_at_the_backup(
     new_term: Callable[[], RandomTerm], request: pytest.FixtureRequest
 ) -> None:
@@ -369,7 +369,6 @@ def test_a_restore_brings_back_a_link_that_no_one_had_seen_at_the_backup(
     machine.each_token_opens_its_own_record_or_none()
 
 
-@pytest.mark.slow
 def test_a_day_in_the_library(new_term: Callable[[], RandomTerm], request: pytest.FixtureRequest) -> None:
     """A few random histories may miss these orders."""
     machine = new_term()

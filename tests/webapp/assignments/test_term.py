@@ -23,6 +23,8 @@ from tests.support.term import HOUR_MS, MY_LESSON, MY_QUESTION, OWN, OWN_ITEMS, 
 from webapp.cli import main
 from webapp.lessons.outline import OUTLINE
 
+pytestmark = pytest.mark.slow
+
 NAMES = ["Cam", "Dev", "Eli", "Fay", "García Márquez, María Fernanda", "علی\u200cرضا"]
 NAMES += [f"Student {number:02}" for number in range(7, 10)]
 FIRST, SECOND = "replication", "quorums"

@@ -30,6 +30,8 @@ from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.runs import replay
 from webapp.runs.replay import unpack
 
+pytestmark = pytest.mark.slow
+
 WRITE, READ = Write("A", "x", "pear"), Read("B", "x")
 
 
@@ -104,7 +106,6 @@ def test_each_challenge_has_its_texts() -> None:
     assert {f"challenges.requirement.{name}" for name in names} <= ENGLISH.words.keys()
 
 
-@pytest.mark.slow
 @each_break
 def test_the_search_confirms_the_par_with_moves_that_the_learner_has(challenge: BreakChallenge) -> None:
     found = find(challenge.space, len(challenge.best), needs_fewest=True).counterexample
@@ -166,7 +167,6 @@ def test_moves_outside_of_the_search_space_are_refused(moves: list[str]) -> None
     assert refused.value.field == "faults"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "change",
     [{"operations": ()}, {"operations": (Read("A", "x"),) * 7}, {"settings": Configure(gossip_every_us=1)}],
@@ -197,7 +197,6 @@ def test_the_best_design_wins_and_the_first_one_does_not(challenge: BuildChallen
     assert not judge_design(challenge, next(designs(challenge))).won
 
 
-@pytest.mark.slow
 @sample_of(BUILD, 1)
 def test_each_cheaper_design_fails_and_each_winner_is_safe_in_all_runs(challenge: BuildChallenge) -> None:
     for design in designs(challenge):

@@ -30,6 +30,8 @@ from webapp.challenges.rules import (
 from webapp.guarantees.walkthrough import Walkthrough
 from webapp.runs.replay import unpack
 
+pytestmark = pytest.mark.slow
+
 WRITE = Write("A", "x", "pear")
 READ = Read("B", "x")
 PEAR = {"reader": "B", "writer": "A", "value": "pear"}

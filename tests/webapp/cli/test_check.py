@@ -18,6 +18,8 @@ from webapp.histories.charts import charts_of
 from webapp.store.log_file import write_log
 from webapp.store.log_store import Entry, RoomRow
 
+pytestmark = pytest.mark.slow
+
 OK = '{"id": "h1", "ops": [{"client": 0, "op": "w", "value": 7, "start": 0, "end": 5}]}\n'
 VIOLATED = (
     '{"id": 2, "ops": [{"client": 0, "op": "w", "value": 7, "start": 0, "end": 5},'

@@ -13,6 +13,8 @@ from tests.support.recorded import assert_recorded
 from tests.support.server import CONSOLE
 from webapp.cli import main as quorumscope
 
+pytestmark = pytest.mark.slow
+
 
 def shell(*arguments: str) -> Result:
     return CliRunner().invoke(quorumscope, arguments, catch_exceptions=False)
@@ -64,7 +66,6 @@ def test_set_changes_the_settings_before_the_run() -> None:
     assert json.loads(usual.splitlines()[0])["fields"]["w"] == 3
 
 
-@pytest.mark.slow
 def test_staleness_repeats_its_arguments() -> None:
     arguments = ("staleness", "--latency", "LNKD-SSD", "-n", "3", "-r", "1", "-w", "1", "--trials", "20000")
     output = json.loads(shell(*arguments, "--at", "0, 1.50", "--json").stdout)

@@ -25,6 +25,8 @@ from webapp.histories.verdicts import describe_operation, violation_sentence
 from webapp.runs import replay
 from webapp.store.log_store import RoomRow
 
+pytestmark = pytest.mark.slow
+
 
 def verdict(text: str) -> str:
     return linearizable(read(text).operations).word

@@ -16,8 +16,9 @@ from tests.support.recorded import assert_recorded
 from tests.support.server import CONSOLE
 from webapp.cli.lab import lab
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_a_learner_starts_fails_and_passes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     run, file = CliRunner().invoke, tmp_path / "one_node.py"
@@ -76,7 +77,6 @@ def _rows(folder: Path, *options: str) -> tuple[int, dict[str, dict[str, str]]]:
     return ran.returncode, {row["file"]: row for row in csv.DictReader(ran.stdout.splitlines())}
 
 
-@pytest.mark.slow
 def test_a_folder_gets_a_row_for_each_file(tmp_path: Path) -> None:
     (tmp_path / "=right.py").write_text(solution("majorities"))
     (tmp_path / "easier.py").write_text(f"# Exercise: one-node\n{solution('one-node')}")
@@ -91,7 +91,6 @@ def test_a_folder_gets_a_row_for_each_file(tmp_path: Path) -> None:
     assert (rows["easier.py"]["result"], rows["easier.py"]["failed_check"]) == ("violated", "A node stays down")
 
 
-@pytest.mark.slow
 def test_a_teacher_follows_the_guide(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     example = re.findall(r"```python\n(.*?)```", (ROOT / "docs/guides/exercises.md").read_text(), re.S)[0]
@@ -106,7 +105,6 @@ def test_a_teacher_follows_the_guide(tmp_path: Path, monkeypatch: pytest.MonkeyP
     assert folder.exit_code == 1 and folder.output.startswith("right.py: passes\nwrong.py: fails. Ben read None")
 
 
-@pytest.mark.slow
 def test_a_pipe_gets_utf_8_whatever_the_system_prefers(tmp_path: Path) -> None:
     CliRunner().invoke(lab, ["start", "1", str(tmp_path / "mine.py")])
     command = [CONSOLE, "lab", "check", tmp_path / "mine.py"]

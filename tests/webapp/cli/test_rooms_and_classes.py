@@ -17,6 +17,8 @@ from webapp.store.log_store import ClassEntry, ClassRow, Entry, RoomRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
+pytestmark = pytest.mark.slow
+
 DAY_NS = 24 * 3_600 * 1_000_000_000
 
 Command = Callable[..., Result]

@@ -9,8 +9,9 @@ from tests.support.http_client import fetch
 from tests.support.server import Server
 from tests.support.services import free_port
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_options_win_over_the_environment_and_the_browser_gets_the_page(tmp_path: Path) -> None:
     # Like a browser that was started for this, it doesn't return. It ends with the server.
     browser = tmp_path / "browser.py"

@@ -14,6 +14,8 @@ import pytest
 from tests.support.server import CONSOLE
 from webapp.settings import SETTINGS, ServerSettings, SettingError, from_environment, read_settings
 
+pytestmark = pytest.mark.slow
+
 FIELDS = {setting.variable: field for field, setting in SETTINGS.items()}
 
 RATES = [
@@ -283,7 +285,6 @@ def test_an_invalid_setting_is_a_one_line_error() -> None:
     assert "hunter2" not in done.stderr
 
 
-@pytest.mark.slow
 def test_a_port_in_use_is_a_one_line_error(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as other:
         port = other.getsockname()[1]

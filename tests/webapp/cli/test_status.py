@@ -17,6 +17,8 @@ from tests.support.server import CONSOLE
 from webapp.cli import main
 from webapp.cli.status import Status
 
+pytestmark = pytest.mark.slow
+
 FILES = {
     "ok": "|--Wx1--|  |--Rx1--|",
     "violated": "|--Wx1--|  |--Rx--|",
@@ -77,7 +79,6 @@ def test_the_status_has_the_verdict(arguments: str, status: int, form: str) -> N
         assert all(map(json.loads, done.stdout.splitlines()))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("guarantee", "settings"),
     [
@@ -133,7 +134,6 @@ def test_our_own_crash_is_not_a_verdict(monkeypatch: pytest.MonkeyPatch, error: 
     assert run("check ok").exit_code == status
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "mistake"),
     [("run sleeping-node --digest", "self.out.sned("), ("find", "__import__('sys').exit(0); self.out.send(")],
@@ -146,7 +146,6 @@ def test_a_protocol_that_crashes_is_not_a_verdict(command: str, mistake: str) ->
     assert done.returncode == 4 and "mine.py, line" in done.stderr.splitlines()[-1], done.stderr
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("arguments", "status"), [("check ok", 141), ("--help", 141), ("check damaged", 2)])
 def test_a_closed_pipe_is_not_a_verdict(arguments: str, status: int) -> None:
     reader, writer = os.pipe()
@@ -156,7 +155,6 @@ def test_a_closed_pipe_is_not_a_verdict(arguments: str, status: int) -> None:
     assert done.returncode == status
 
 
-@pytest.mark.slow
 def test_a_file_that_takes_too_long_is_unknown() -> None:
     assert run("lab check endless.py --exercise 1 --seconds 1").exit_code == 3
 

@@ -14,6 +14,8 @@ from tests.support.stability import TERM, TERM_SITE, create_database
 from webapp.store.log_store import RoomRow
 from webapp.store.opening import open_file
 
+pytestmark = pytest.mark.slow
+
 
 def doctors_notes(data_dir: Path, later: NextVersion) -> list[str]:
     environment = Server(data_dir, **later.settings).environment
@@ -22,7 +24,6 @@ def doctors_notes(data_dir: Path, later: NextVersion) -> list[str]:
     return [line for line in done.stdout.splitlines() if line.startswith("NOTE")]
 
 
-@pytest.mark.slow
 def test_doctor_lists_the_effects_and_changes_nothing(tmp_path: Path) -> None:
     create_database(tmp_path, TERM)
     database = tmp_path / "rooms.sqlite3"
@@ -46,7 +47,6 @@ def test_doctor_lists_the_effects_and_changes_nothing(tmp_path: Path) -> None:
     assert database.read_bytes() == before
 
 
-@pytest.mark.slow
 def test_doctor_names_a_teachers_own_items_that_no_longer_work(tmp_path: Path) -> None:
     create_database(tmp_path, TERM)
     later = NextVersion(tmp_path / "later").with_new_engine()

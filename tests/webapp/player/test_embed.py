@@ -11,6 +11,8 @@ from tests.support import ROOT
 from tests.support.embedded import EmbeddedRun, template
 from webapp.player.embed import CONTROLS, EmbedOptions, parse_goals
 
+pytestmark = pytest.mark.slow
+
 EMPTY = {"scenario": "five-masters", "controls": "write"}
 APPLE = Write("A", "x", "apple")
 THREE_CRASHES = (Crash("n1"), Crash("n2"), Crash("n3"))

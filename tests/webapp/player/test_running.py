@@ -16,6 +16,8 @@ from webapp.runs.run import Run
 from webapp.runs.scenarios import RoomStart
 from webapp.store.log_store import Entry, RoomRow
 
+pytestmark = pytest.mark.slow
+
 RUNNING = {"scenario": "five-nodes", "running": ""}
 BEAT_US = 7_500
 

@@ -16,6 +16,8 @@ from webapp.player.options import PlaybackOptions
 from webapp.runs.replay import pack
 from webapp.store.log_store import Entry, RoomRow
 
+pytestmark = pytest.mark.slow
+
 ROW = RoomRow("room", ENGINE_VERSION, "five-nodes", 1, 30 * MS)
 WRITE = 1, '{"type":"write","client":"A","key":"x","value":"pear"}'
 CRASH = 12, '{"type":"crash","node":"n1"}'
