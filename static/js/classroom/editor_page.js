@@ -11,6 +11,7 @@ import { readLink } from "../challenges/links.js";
 import { questionAbout, reason, textOf } from "../course/story.js";
 import { chapterName, DRAFT, fileName, moment, reasonOf, storedDraft } from "../lib/class_requests.js";
 import { byId, download, oneAtATime } from "../lib/dom.js";
+import { FileError, readText } from "../lib/files.js";
 import { isSignedOut } from "../lib/sign_ins.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { announced, show } from "../lib/templates.js";
@@ -204,14 +205,40 @@ function titleField(item, isOwnQuestion, set) {
     ${isOwnQuestion ? html`<small>${t(questionHint)}</small>` : nothing}</label>`;
 }
 
-/** @param {ChapterItem} item @param {(changes: Partial<ChapterItem>) => void} set */
-function exerciseFields({ file, title }, set) {
-  const choose = async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
-    const [chosen] = target.files ?? [];
+/**
+ * Return a listener for a file field. It passes the text on, or shows why the file can't be used.
+ * @param {(text: string, name: string) => unknown} onText may throw a FileError
+ */
+function onFile(onText) {
+  return async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+    const [file] = target.files ?? [];
     // Otherwise, choosing the same file again after an edit wouldn't count as a change.
     target.value = "";
-    if (chosen) set({ file: await chosen.text() });
+    if (!file) return;
+    problem = "";
+    try {
+      await onText(await readText(file), file.name);
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      problem = t("editor.file_refused", { reason: error.message });
+      draw();
+      document.querySelector(".editor-note")?.scrollIntoView({ block: "nearest" });
+    }
   };
+}
+
+/** Throw a FileError if a file's text isn't JSON. @param {string} text @param {string} name */
+function parseJson(text, name) {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw new FileError(t("file.not_json", { name, reason: /** @type {SyntaxError} */ (error).message }));
+  }
+}
+
+/** @param {ChapterItem} item @param {(changes: Partial<ChapterItem>) => void} set */
+function exerciseFields({ file, title }, set) {
+  const choose = onFile((text) => set({ file: text }));
   const downloadFile = () => download(new Blob([file ?? ""]), fileName(title || "my", "exercise.py"));
   return html`<p>${t("editor.exercise.about")}</p>
     <label class="form-field">${t("editor.exercise.file")}<input name="file" type="file" accept=".py" @change=${choose}></label>
@@ -267,8 +294,7 @@ function sources() {
 function startingPoints() {
   const copy = (/** @type {ChapterSummary} */ other) =>
     button(chapterName(other), () => startFrom(requests.ask(`chapters/${other.id}`)));
-  const read = (/** @type {{ target: HTMLInputElement }} */ { target }) =>
-    target.files?.[0] && startFrom(target.files[0].text().then(JSON.parse));
+  const read = onFile((text, name) => startFrom(Promise.resolve(parseJson(text, name))));
   return html`<div class="card form"><p>${t("editor.empty")}</p><p class="row">${others.map(copy)}</p>
     <label class="form-field">${t("editor.import")}<input type="file" accept=".json" @change=${read}></label></div>`;
 }

@@ -7,12 +7,16 @@
  */
 import { html } from "lit";
 import { download } from "../lib/dom.js";
+import { FileError, readText } from "../lib/files.js";
 import { announced } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 
 const KINDS = /** @type {const} */ (["html", "yaml"]);
 
 export class OwnLesson {
+  /** How often files were chosen. An answer about earlier ones is ignored. */
+  #choices = 0;
+
   /**
    * @param {ChapterItem} item
    *
@@ -37,26 +41,37 @@ export class OwnLesson {
     const chosen = [...(input.files ?? [])];
     // Otherwise, choosing the same file again after an edit wouldn't count as a change.
     input.value = "";
-    const files = { html: "", yaml: "", ...this.item.files };
-    for (const file of chosen) {
-      const kind = /\.ya?ml$/i.test(file.name) ? "yaml" : "html";
-      const max = this.boot.limits[kind] ?? 0;
-      files[kind] = await file.text();
-      if (files[kind].length > max) return this.showStatus(t("editor.lesson.too_large", { name: file.name, max }));
+    if (!chosen.length) return;
+    this.#choices++;
+    try {
+      const texts = Object.fromEntries(await Promise.all(chosen.map((file) => this.#read(file))));
+      this.item.files = { html: "", yaml: "", ...this.item.files, ...texts };
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      return this.showStatus(t("editor.file_refused", { reason: error.message }));
     }
-    this.item.files = files;
     await this.check();
+  }
+
+  /** Return a file's kind and its text. Throw a FileError if it can't be used. @param {File} file */
+  async #read(file) {
+    const kind = /\.ya?ml$/i.test(file.name) ? "yaml" : "html";
+    const max = this.boot.limits[kind] ?? 0;
+    const text = await readText(file);
+    if (text.length > max) throw new FileError(t("editor.lesson.too_large", { name: file.name, max }));
+    return [kind, text];
   }
 
   async check() {
     const { item, boot } = this;
     const { files } = item;
+    const choice = this.#choices;
     const missing = KINDS.filter((kind) => !files?.[kind]);
     if (missing.length)
       return this.showStatus(missing.length === 1 ? t("editor.lesson.missing", { kind: missing.join() }) : "");
     this.showStatus(t("editor.lesson.checking"));
     const { error, lesson, problems } = await this.requests.ask("lesson", "POST", { ...files });
-    if (files !== item.files) return;
+    if (choice !== this.#choices) return;
     if (!problems) return this.showStatus(error?.sentence ?? t("class.no_answer"));
     if (!lesson) return this.showStatus(t("editor.lesson.broken"), problems);
     item.title = lesson.title.slice(0, boot.limits.question);
