@@ -146,10 +146,9 @@ class ServerSettings(Struct, frozen=True):
     protocols: Annotated[tuple[Path, ...] | None, Variable("QUORUMSCOPE_PROTOCOLS", _FILES)] = None
     translations: Annotated[Path | None, Variable("QUORUMSCOPE_TRANSLATIONS", _TRANSLATIONS)] = None
     unload_after_s: Annotated[int, Variable("QUORUMSCOPE_UNLOAD_AFTER", _integer(1, 86_400))] = 60
-    keep_rooms_days: Annotated[int, Variable("QUORUMSCOPE_KEEP_ROOMS", _DAYS)] = 180
-    # A school year, and a bit more.
-    keep_recordings_days: Annotated[int, Variable("QUORUMSCOPE_KEEP_RECORDINGS", _DAYS)] = 400
-    keep_classes_days: Annotated[int, Variable("QUORUMSCOPE_KEEP_CLASSES", _DAYS)] = 400
+    keep_rooms_days: Annotated[int, Variable("QUORUMSCOPE_KEEP_ROOMS", _DAYS)] = 0
+    keep_recordings_days: Annotated[int, Variable("QUORUMSCOPE_KEEP_RECORDINGS", _DAYS)] = 0
+    keep_classes_days: Annotated[int, Variable("QUORUMSCOPE_KEEP_CLASSES", _DAYS)] = 0
     contact: Annotated[str | None, Variable("QUORUMSCOPE_CONTACT", _CONTACT)] = None
     class_creators: Annotated[Creators, Variable("QUORUMSCOPE_CLASS_CREATORS", _one_of(Creators))] = "teachers"
     accounts: Annotated[Accounts, Variable("QUORUMSCOPE_ACCOUNTS", _one_of(Accounts))] = "none"
