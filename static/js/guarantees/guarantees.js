@@ -33,6 +33,7 @@ export class GuaranteesCard {
      * @type {(Partial<GuaranteeTable> & { cluster: ClusterState }) | null}
      */
     this.shown = null;
+    this.shownQuery = "";
     /**
      * The latest search. `stop` is null once it has ended.
      * @type {{ name: string, caveat: string, text: string, stop: AbortController | null } | null}
@@ -85,6 +86,7 @@ export class GuaranteesCard {
     const answer = await fetchAnswer(`guarantees?${query}`, {});
     if (query !== this.query) return;
     this.shown = { ...answer, cluster };
+    this.shownQuery = query;
     this.render();
   }
 
@@ -129,7 +131,10 @@ export class GuaranteesCard {
 
   render() {
     show(this.isWithheld ? html`<p class="soft">${t("guarantees.withheld")}</p>` : this.content(), this.root);
-    show(this.isWithheld ? nothing : this.sum(), byId("quorum-sum", HTMLElement));
+    const sum = byId("quorum-sum", HTMLElement);
+    show(this.isWithheld ? nothing : this.sum(), sum);
+    const isOutdated = Boolean(this.shown) && !this.isWithheld && this.shownQuery !== this.query;
+    for (const part of [this.root, sum]) part.toggleAttribute("data-outdated", isOutdated);
   }
 
   /** Say whether the quorums have to overlap. */

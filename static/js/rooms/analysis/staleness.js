@@ -22,6 +22,8 @@ const SETTLE_MS = 600;
 const MEASURE_MS = 4000;
 /** A measurement replays the whole run, and traffic goes on for hours. So the run has to grow by this factor first. */
 const TRAFFIC_GROWTH = 1.25;
+const CURVE_PARTS = ["staleness-chart", "staleness-reading", "staleness-sum", "staleness-rows"];
+const MAP_PARTS = ["staleness-map", "map-all-fresh"];
 
 /** @implements {Part} */
 export class Staleness {
@@ -114,6 +116,7 @@ export class Staleness {
     if (settingsKey !== this.settingsKey) {
       const isFirst = this.settingsKey === "";
       this.settingsKey = settingsKey;
+      this.forgetOtherThan(cluster);
       this.cluster = cluster;
       this.updateContent();
       setText(byId("staleness-about", HTMLElement), describe(cluster));
@@ -134,6 +137,16 @@ export class Staleness {
     if (isNewRoom || (isOutdated && isDue)) void this.measure();
     // Measure again later, even if nothing else happens.
     else if (isOutdated) this.redrawLater();
+  }
+
+  /** Hide the results that aren't about these settings. The map has all r and w. @param {ClusterState} cluster */
+  forgetOtherThan(cluster) {
+    this.computation?.abort();
+    this.prediction = null;
+    markOutdated(CURVE_PARTS, true);
+    if (this.cluster && mapKey(this.cluster) === mapKey(cluster)) return;
+    this.cells = [];
+    markOutdated(MAP_PARTS, true);
   }
 
   redrawLater() {
@@ -206,6 +219,7 @@ export class Staleness {
   showCurve(prediction) {
     const { curve } = prediction;
     this.prediction = prediction;
+    markOutdated(CURVE_PARTS, false);
     this.updateContent();
     this.timeSlider.max = String(curve.length - 1);
     setText(byId("staleness-sum", HTMLElement), sumText(prediction));
@@ -215,12 +229,12 @@ export class Staleness {
     this.drawChart();
   }
 
-  /** After n has changed, the old map stays until the new one has arrived. */
   drawMap() {
     const { cells, cluster, app } = this;
     if (!cluster || cells.length !== cluster.n ** 2) return;
     const map = heatMap(cells, cluster, (quorums) => void app.actions.configure(quorums));
     show(map, byId("staleness-map", HTMLElement));
+    markOutdated(MAP_PARTS, false);
     const isAlwaysFresh = cluster.n > 1 && cells.every(({ fresh }) => fresh === 1);
     byId("map-all-fresh", HTMLElement).hidden = !isAlwaysFresh || cluster.datacenters.length > 0;
   }
@@ -258,6 +272,7 @@ export class Staleness {
         if (line.measured) this.showMeasured(line.measured);
       }
     } catch (error) {
+      this.showMeasured([]);
       setText(byId("staleness-measured", HTMLElement), /** @type {Error} */ (error).message);
     }
     this.isMeasuring = false;
@@ -297,6 +312,14 @@ function modelQuery(cluster) {
   const distance_us = distanceOf(cluster);
   const settings = { latency, n, r, w, ...(distance_us && { distance_us, nodes }), trials: Math.round(SAMPLES / n) };
   return new URLSearchParams(Object.entries(settings).map(([name, value]) => [name, String(value)]));
+}
+
+/** Return the settings that the map depends on. @param {ClusterState} cluster */
+const mapKey = (cluster) => String(modelQuery({ ...cluster, r: 1, w: 1 }));
+
+/** @param {string[]} ids @param {boolean} isOutdated */
+function markOutdated(ids, isOutdated) {
+  for (const id of ids) byId(id).toggleAttribute("data-outdated", isOutdated);
 }
 
 /** Describe the settings, and where the model differs from the cluster. @param {ClusterState} cluster */
