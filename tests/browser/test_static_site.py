@@ -61,13 +61,6 @@ STORED_ROOMS = """() => new Promise((done) => {
   };
 })"""
 STORED_LOGS = STORED_ROOMS.replace("getAllKeys", "getAll").replace("target.result", "JSON.stringify(target.result)")
-UNTIL_DOCS_STORED = """async (count) => {
-  const cache = await caches.open((await caches.keys()).find((name) => name.includes("/")));
-  for (let tries = 600; (await cache.keys()).filter(({ url }) => url.includes("/docs/")).length < count; ) {
-    if (!tries--) throw new Error("the docs weren't stored");
-    await new Promise((done) => setTimeout(done, 100));
-  }
-}"""
 # Keep the worker busy with the database, so that the page is surely left during a transaction.
 KEEP_SAVING = """addEventListener("click", () => {
   window.isFromCache = true;
@@ -307,17 +300,14 @@ def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path
 
 
 @pytest.mark.release("static-site")
-def test_the_docs_are_stored_once_they_are_opened_and_then_work_offline(folder: Path, open_page: Open) -> None:
+def test_the_docs_of_a_saved_site_work_offline(folder: Path, open_page: Open) -> None:
     with StaticHost(folder) as host:
         page = open_page(f"{host.address}glossary/", ready=loaded)
         save_for_offline(page)
-        assert not [file for file in host.sent if file.is_relative_to(folder / "docs")]
-        page.click("#more > summary")
-        page.get_by_role("link", name="Docs").click()
-        count = len(read_files(folder / "docs"))
-        page.evaluate(UNTIL_DOCS_STORED, count)
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
     page.context.set_offline(True)
+    page.click("#more > summary")
+    page.get_by_role("link", name="Docs").click()
     search_and_play(page, host.address)
     page.wait_for_load_state()
     page.keyboard.type("/export grades")

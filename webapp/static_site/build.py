@@ -52,7 +52,7 @@ _DOCS = "docs/"
 _HINTS = "hints/"
 
 # The pictures that no page shows. A lesson's picture is also printed.
-_ONLY_FOR_LINKS = re.compile(r"static/\w+/pictures/(essay|challenges/.+|incidents/.+)\.png")
+_ONLY_FOR_LINKS = re.compile(r"static/\w+/pictures/(essay|challenges/.+|incidents/.+)\.png|docs/images/sandbox\.gif")
 
 _SOURCE_MAP = re.compile(rb"^/[/*]# sourceMappingURL=.*\n\Z", re.M)
 

@@ -20,8 +20,6 @@ const CACHE = PREFIX + version;
 /** The caches and tabs that existed when this version took over. */
 const HANDOVER = `${scope}handover`;
 const VERSIONED = /^(static|python|words)\/[0-9a-f]{12}\//;
-/** Most learners never open the docs, so these are only stored once someone does. */
-const docs = paths.filter((path) => path.startsWith("docs/"));
 /** Leave some connections for the page. */
 const DOWNLOADS = 3;
 
@@ -40,23 +38,18 @@ worker.onfetch = (/** @type {any} */ event) => {
   else if (paths.includes(`${path}/`))
     event.respondWith(Response.redirect(`${scope}${path}/${new URL(request.url).search}`));
   else if (path === "") event.respondWith(fetch(request).catch(() => Response.redirect(`${scope}${languages[0]}/`)));
-  if (request.mode !== "navigate") return;
-  event.waitUntil(deleteOlder());
-  if (docs.includes(path)) event.waitUntil(store(docs));
+  if (request.mode === "navigate") event.waitUntil(deleteOlder());
 };
 
 async function install() {
-  await store(paths.filter((path) => !docs.includes(path)));
+  await store();
   await worker.skipWaiting();
 }
 
-/**
- * Download these files. After a failure, the next visit continues with those that are missing.
- * @param {string[]} wanted
- */
-async function store(wanted) {
+/** Download the files. After a failure, the next visit continues with those that are missing. */
+async function store() {
   const cache = await caches.open(CACHE);
-  const left = [...wanted];
+  const left = [...paths];
   const work = async () => {
     for (let path = left.pop(); path !== undefined; path = left.pop()) {
       if (!(await cache.match(scope + path))) await cache.put(scope + path, await load(path));
@@ -72,7 +65,7 @@ async function load(path) {
     ? ((await caches.match(url)) ?? (await fetch(url, { cache: "force-cache" })))
     : await fetch(url, { cache: "reload" });
   // During an upload, the host may still have pages of another version. Those of the docs don't name theirs.
-  const page = path.includes(".") || docs.includes(path) ? null : await response.clone().text();
+  const page = path.includes(".") || path.startsWith("docs/") ? null : await response.clone().text();
   const isOutdated = page !== null && !folders.every((folder) => page.includes(folder));
   if (!response.ok || response.redirected || isOutdated) throw new Error(`${url} is missing or out of date`);
   return response;
