@@ -16,7 +16,7 @@ from engine.lab.explain.alternatives import Alternative
 from engine.lab.explain.cause import Cause, Mark
 from engine.lab.explain.narration import TEXT_MAX, Label, label_of, sentences_of, short
 from engine.lab.explain.trace import Moment, Place, sending_row, state_of, trace
-from engine.lab.runtime.data import mentions
+from engine.lab.runtime.data import mentions, result_text
 from engine.lab.runtime.goals import values_in
 from engine.lab.runtime.tasks import ALARMS
 from engine.lab.search.run import ScheduledRun
@@ -186,7 +186,7 @@ def _passing_title(run: ScheduledRun, failed_operation: int | None) -> Sentence:
     operation = None if failed_operation is None else run.history.operations.get(failed_operation)
     if operation is None or operation.method == "write":
         return Sentence("exercise.chart.passing")
-    value = short(str(operation.result))
+    value = short(result_text(operation.result))
     facts: dict[str, Fact] = {"client": operation.client, "method": operation.method, "value": value}
     return Sentence("exercise.chart.passing_with", facts)
 
@@ -324,7 +324,7 @@ class _RowBuilder:
         if not returns:
             return None
         operation = self.run.history.operations[returns[0].call]
-        facts: dict[str, Fact] = {"method": operation.method, "value": short(str(operation.result))}
+        facts: dict[str, Fact] = {"method": operation.method, "value": short(result_text(operation.result))}
         text = Sentence(f"exercise.end.{operation.outcome}", facts)
 
         if self.run.problem and self.run.problem.operation == operation.number:

@@ -98,6 +98,11 @@ def text_of(value: object, *, sorts_dicts: bool = False) -> str:
     return _container_text(value, text_of_part, sorts_dicts)
 
 
+def result_text(result: str | None) -> str:
+    """Return what a client got, for a sentence. An empty text needs quotes, or it would look like a missing word."""
+    return f'"{result}"' if result is not None and not result.strip() else str(result)
+
+
 def shown(value: object, ancestor_ids: tuple[int, ...] = ()) -> str:
     """Write some data as Python does, with an ellipsis for what isn't data, contains itself, or is too deep."""
     try:

@@ -18,7 +18,7 @@ from typing import Any
 from msgspec import Struct
 
 from engine import checks
-from engine.lab.runtime.data import Mistake, encodable, mentions, shown, text_of
+from engine.lab.runtime.data import Mistake, encodable, mentions, result_text, shown, text_of
 from engine.lab.runtime.exercise import Check, Goal
 from engine.lab.runtime.process import Event, Outcome
 from engine.model.changes import Fact
@@ -201,7 +201,7 @@ def _wrong_read(operations: list[ClientOperation]) -> LabProblem | None:
 
     suspects = [operation for operation in effective if operation.number in witness and operation.method == "read"]
     read = max(suspects, key=attrgetter("end"))
-    facts: dict[str, Fact] = {"client": read.client, "value": str(read.result), "key": read.key}
+    facts: dict[str, Fact] = {"client": read.client, "value": result_text(read.result), "key": read.key}
     if read.result is not None and all(operation.value != read.result for operation in effective):
         is_from_failed_write = any(operation.value == read.result for operation in operations)
         return _problem_at(read, "exercise.read.failed" if is_from_failed_write else "exercise.read.unwritten", facts)
@@ -255,7 +255,7 @@ def _disagreement(others: list[ClientOperation], last: ClientOperation) -> LabPr
     if decision is None:
         return None
 
-    facts: dict[str, Fact] = {"client": last.client, "value": decision}
+    facts: dict[str, Fact] = {"client": last.client, "value": result_text(decision)}
     if all(proposal.value != decision for proposal in (*others, last)):
         return _problem_at(last, "exercise.problem.not_proposed", facts)
     for other in others:
