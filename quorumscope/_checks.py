@@ -107,7 +107,7 @@ def check(
     """Check a simulation so far, or a history. The guarantees card and ``find`` ask the same judge.
 
     Reads that failed or are still in progress say nothing, so they don't count. Writes that didn't end with OK may take
-    effect at any later time, or never. If no operation got an answer, the verdict is unknown.
+    effect at any later time, or never. If no operation succeeded, the verdict is unknown.
 
     Args:
         guarantee: These are also the names that ``find`` takes. A history can only be checked for linearizability.

@@ -7,6 +7,7 @@ from engine.lab.runtime.api import Client, Failed, Message, Node, Timeout
 from engine.lab.runtime.exercise import Check, Hint, LongRuns
 from quorumscope._errors import explained
 from webapp.lab.feedback import Report, report_on
+from webapp.text_files import file_text
 
 __all__ = ["Check", "Client", "Failed", "Hint", "LongRuns", "Message", "Node", "Report", "Timeout", "check"]
 
@@ -33,4 +34,4 @@ def check(file: str | os.PathLike[str], exercise: str | int | os.PathLike[str] |
             ' begins with %%writefile mine.py, and then write lab.check("mine.py", exercise="majorities").'
         )
     name = None if exercise is None else str(exercise)
-    return report_on(Path(file).read_text(encoding="utf-8-sig"), name, Path(file).parent)
+    return report_on(file_text(Path(file)), name, Path(file).parent)

@@ -1,6 +1,8 @@
 """Files mean the same on every system: their names, their encoding, and their line ends."""
 
 import ast
+import io
+import json
 import re
 import subprocess
 from collections import Counter
@@ -19,6 +21,7 @@ from webapp.i18n.translations import read_all
 from webapp.lessons.lesson import SHIPPED, Lesson
 from webapp.lessons.maps import saved_hints
 from webapp.settings import read_settings
+from webapp.store.log_file import LogFileError, read_log
 
 NOT_ON_WINDOWS = re.compile(r'[<>:"\\|?*\x00-\x1f]|[. ]$|^(con|prn|aux|nul|com\d|lpt\d)(\.|$)', re.I)
 
@@ -132,6 +135,19 @@ def test_a_history_from_windows_is_the_same(save: Callable, text: str) -> None:
     assert [history.operations for history in histories] == [
         history.operations for history in quorumscope.read_histories(file)
     ]
+
+
+def test_a_log_with_blank_lines_sorted_keys_and_indents_is_the_same(save: Callable) -> None:
+    original = ROOT / "tests/stability/version_2.0.0/room.jsonl"
+    values = [json.loads(line) for line in original.read_text().splitlines()]
+    file = save("log", "".join(f"\n{json.dumps(value, sort_keys=True, indent=2)}\n\n" for value in values))
+    ((history,), (expected,)) = map(quorumscope.read_histories, (file, original))
+    assert history.operations == expected.operations != []
+    # A stored log has one line for each entry.
+    _, entries = read_log(io.BytesIO(file.read_bytes()), "log")
+    assert not any("\n" in entry.command for entry in entries)
+    with pytest.raises(LogFileError, match="line 1: not text in UTF-8"):
+        read_log(io.BytesIO(original.read_text().encode("utf-16")), "log")
 
 
 @pytest.mark.slow

@@ -5,7 +5,7 @@ docs/reference/settings.md explains each of them.
 
 import os
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from importlib.util import find_spec
 from pathlib import Path
 from typing import Annotated, Any, Literal, TypeAlias, get_args, get_type_hints
@@ -15,6 +15,7 @@ from msgspec import Struct
 
 from webapp import system
 from webapp.extras import install_command
+from webapp.text_files import NotUtf8, file_text
 
 # The variable that names another file with settings than the system's default.
 SETTINGS_VARIABLE = "QUORUMSCOPE_SETTINGS"
@@ -26,6 +27,8 @@ _LOOPBACK = {ALL_INTERFACES: "127.0.0.1", "::": "::1"}
 _OURS = "QUORUMSCOPE_"
 # Kubernetes sets variables such as QUORUMSCOPE_PORT_8000_TCP for a service that's called quorumscope.
 _KUBERNETES = re.compile(r"_PORT(_|$)|_SERVICE_")
+# PostgreSQL's variables, such as PGHOST, only look like ours.
+_POSTGRES_PREFIX = "PG"
 
 # A line of the settings file. These values mean the same to systemd and to docker compose.
 _LINE = re.compile(
@@ -94,6 +97,26 @@ def _matching(pattern: str, expected: str) -> Callable[[str], str]:
     return _parser(re.compile(pattern).fullmatch, expected)
 
 
+def _path(value: str) -> Path:
+    """Replace ``~`` with the home folder. In a settings file, no shell has done that."""
+    # Unlike this function, ``Path.expanduser`` raises an error for an unknown user.
+    return Path(os.path.expanduser(value))  # noqa: PTH111
+
+
+def _paths(value: str) -> tuple[Path, ...]:
+    return tuple(map(_path, value.split(os.pathsep)))
+
+
+def _data_folder(value: str) -> Path:
+    """The server creates this folder, so a path that's misunderstood would start an empty site without an error."""
+    folder = _path(value)
+    if os.fspath(folder).startswith(("~", "$", "%")) and not value.startswith("."):
+        raise ValueError("a path without variables or unknown users, such as ~/quorumscope")
+    if value.startswith("~") and Path(value).exists():
+        raise ValueError(f"{Path(value).absolute()} while that folder exists (it has the site's data)")
+    return folder
+
+
 def _is_postgres(value: str) -> bool:
     url = urlsplit(value)
     return url.scheme in ("postgresql", "postgres") and url.port != 0 and bool(url.username and url.path.strip("/"))
@@ -107,14 +130,13 @@ def _is_rate(value: str) -> object:
 
 
 _DAYS = _integer(0, 36_500)
-_FOLDER = _parser(lambda value: Path(value).is_dir(), "an existing folder", Path)
+_FOLDER = _parser(lambda value: _path(value).is_dir(), "an existing folder", _path)
 _TRANSLATIONS = _parser(
-    lambda value: any(Path(value).glob(f"*/{TRANSLATION}")), f"a folder with <language>/{TRANSLATION}", Path
+    lambda value: any(_path(value).glob(f"*/{TRANSLATION}")), f"a folder with <language>/{TRANSLATION}", _path
 )
+_FILE = _parser(lambda value: _path(value).is_file(), "an existing file", _path)
 _FILES = _parser(
-    lambda value: all(map(os.path.isfile, value.split(os.pathsep))),
-    f"existing files, separated by {os.pathsep!r}",
-    lambda value: tuple(map(Path, value.split(os.pathsep))),
+    lambda value: all(path.is_file() for path in _paths(value)), f"existing files, separated by {os.pathsep!r}", _paths
 )
 _CONTACT = _matching(r"[^\s@/]+@[^\s@/]+|https?://\S+", "an e-mail address, or the URL of a page")
 _ISSUER = _matching(r"https?://.+", "the address of an OpenID provider")
@@ -139,7 +161,7 @@ class ServerSettings(Struct, frozen=True):
     site: Annotated[str | None, Variable("QUORUMSCOPE_SITE", _SITE)] = None
     proxies: Annotated[int, Variable("QUORUMSCOPE_PROXIES", _integer(0, 5))] = 0
     async_mode: Annotated[AsyncMode, Variable("QUORUMSCOPE_ASYNC", _one_of(AsyncMode))] = "eventlet"
-    data_dir: Annotated[Path, Variable("QUORUMSCOPE_DATA", Path)] = Path("quorumscope-data")
+    data_dir: Annotated[Path, Variable("QUORUMSCOPE_DATA", _data_folder)] = Path("quorumscope-data")
     database_url: Annotated[str | None, Variable("DATABASE_URL", _POSTGRES, secret=True)] = None
     worker: Annotated[str, Variable("QUORUMSCOPE_WORKER", _matching(r"[A-Za-z0-9]", "one letter or digit"))] = ""
     lessons: Annotated[Path | None, Variable("QUORUMSCOPE_LESSONS", _FOLDER)] = None
@@ -158,7 +180,7 @@ class ServerSettings(Struct, frozen=True):
     oidc_client_secret: Annotated[str | None, Variable("QUORUMSCOPE_OIDC_CLIENT_SECRET", secret=True)] = None
     allowed_domain: Annotated[str | None, Variable("QUORUMSCOPE_OIDC_DOMAIN", _DOMAIN)] = None
     allowed_claim: Annotated[str | None, Variable("QUORUMSCOPE_OIDC_CLAIM", _CLAIM)] = None
-    lti: Annotated[Path | None, Variable("QUORUMSCOPE_LTI", _parser(os.path.isfile, "an existing file", Path))] = None
+    lti: Annotated[Path | None, Variable("QUORUMSCOPE_LTI", _FILE)] = None
     log_style: Annotated[LogStyle, Variable("QUORUMSCOPE_LOG", _one_of(LogStyle))] = "plain"
     metrics: Annotated[Switch, Variable("QUORUMSCOPE_METRICS", _one_of(Switch))] = "off"
     request_timeout_s: Annotated[int, Variable("QUORUMSCOPE_REQUEST_TIMEOUT", _integer(0, 86_400))] = 75
@@ -212,6 +234,8 @@ SETTINGS: dict[str, Variable] = {
     field: hint.__metadata__[0] for field, hint in get_type_hints(ServerSettings, include_extras=True).items()
 }
 
+_VARIABLES = {SETTINGS_VARIABLE, *(setting.variable for setting in SETTINGS.values())}
+
 
 def read_settings(environ: Mapping[str, str]) -> ServerSettings:
     """Read all settings from the settings file and the environment, which wins. Raises SettingError."""
@@ -220,24 +244,25 @@ def read_settings(environ: Mapping[str, str]) -> ServerSettings:
 
 def settings_file(environ: Mapping[str, str]) -> Path:
     """Return the path of the settings file. By default, it doesn't have to exist."""
-    return Path(environ.get(SETTINGS_VARIABLE) or system.SETTINGS_FILE)
+    return _path(environ.get(SETTINGS_VARIABLE) or str(system.SETTINGS_FILE))
 
 
 def _read_file(environ: Mapping[str, str]) -> dict[str, str]:
     path = settings_file(environ)
     try:
-        lines = path.read_text(encoding="utf-8-sig").splitlines()
+        lines = file_text(path).splitlines()
     except FileNotFoundError:
         if environ.get(SETTINGS_VARIABLE):
             raise SettingError(f"{SETTINGS_VARIABLE} is {path}, which doesn't exist.") from None
         return {}
-    except (OSError, UnicodeDecodeError) as error:
+    except NotUtf8 as error:
+        raise SettingError(f"Can't read the settings in {path}: {error}") from None
+    except OSError as error:
         # systemd reads the file as root, and passes its content to the service, which may not be allowed to read it.
         if isinstance(error, PermissionError) and environ.get("SYSTEMD_EXEC_PID") == str(os.getpid()):
             return {}
-        reason = getattr(error, "strerror", None) or "it isn't UTF-8"
         hint = f" Run the command as {system.SUPERUSER}." if isinstance(error, PermissionError) else ""
-        raise SettingError(f"Can't read the settings in {path}: {reason}.{hint}") from None
+        raise SettingError(f"Can't read the settings in {path}: {error.strerror}.{hint}") from None
     variables: dict[str, str] = {}
     for number, line in enumerate(lines, 1):
         if not line.strip() or line.lstrip().startswith(("#", ";")):
@@ -247,13 +272,19 @@ def _read_file(environ: Mapping[str, str]) -> dict[str, str]:
             raise SettingError(
                 f"{path}, line {number}: write NAME=value. Put special characters in single quotes, and comments above."
             )
+        if _is_misspelled(parts["name"]):
+            raise SettingError(f"{path}, line {number}: {_no_such_setting(parts['name'])}")
         variables[parts["name"]] = parts["literal"] or parts["quoted"] or parts["plain"] or ""
     return variables
 
 
 def from_environment(environ: Mapping[str, str]) -> ServerSettings:
     """Read all settings. Empty variables count as unset. Raises SettingError."""
-    _refuse_misspelled(name for name, value in environ.items() if value)
+    for name, value in environ.items():
+        # The environment belongs to other programs, too, so only names with our prefix are checked.
+        has_prefix = name.upper().startswith(_OURS) and not _KUBERNETES.search(name)
+        if value and has_prefix and _is_misspelled(name):
+            raise SettingError(_no_such_setting(name))
     given: dict[str, Any] = {}
     for field, setting in SETTINGS.items():
         if value := environ.get(setting.variable):
@@ -282,15 +313,26 @@ def _require_extras(settings: ServerSettings) -> None:
             raise SettingError(f"{why} needs another library. Run: {install_command('site')}")
 
 
-def _refuse_misspelled(names: Iterable[str]) -> None:
-    """Raise SettingError for a variable that looks like one of ours, but isn't."""
-    variables = {SETTINGS_VARIABLE, *(setting.variable for setting in SETTINGS.values())}
-    for name in names:
-        if name.startswith(_OURS) and name not in variables and not _KUBERNETES.search(name):
-            # Most starts don't need this module.
-            from difflib import get_close_matches
+def _is_misspelled(name: str) -> bool:
+    """Return True for a name that looks like a setting, but isn't one. Others, such as TZ, are for other programs."""
+    if name in _VARIABLES or name.startswith(_POSTGRES_PREFIX):
+        return False
+    return name.upper().startswith("QUORUM") or _closest_setting(name, similarity_min=0.75) is not None
 
-            known = {variable.removeprefix(_OURS): variable for variable in variables}
-            close = get_close_matches(name.removeprefix(_OURS), known, n=1)
-            hint = f"Did you mean {known[close[0]]}?" if close else "See /docs/reference/settings/ on your site."
-            raise SettingError(f"There is no setting {name}. {hint}")
+
+def _no_such_setting(name: str) -> str:
+    closest = _closest_setting(name, similarity_min=0.6)
+    hint = f"Did you mean {closest}?" if closest else "See /docs/reference/settings/ on your site."
+    return f"There is no setting {name}. {hint}"
+
+
+def _closest_setting(name: str, similarity_min: float) -> str | None:
+    """Return the setting with the most similar name, whatever its case, and with or without the prefix."""
+    # Most starts don't need this module.
+    from difflib import get_close_matches
+
+    by_short_name = {variable.removeprefix(_OURS): variable for variable in _VARIABLES}
+    prefix, _, rest = name.upper().partition("_")
+    has_prefix = get_close_matches(prefix, ["QUORUMSCOPE", "QS"])
+    matches = get_close_matches(rest if has_prefix else name.upper(), by_short_name, n=1, cutoff=similarity_min)
+    return by_short_name[matches[0]] if matches else None

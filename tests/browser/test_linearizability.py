@@ -132,7 +132,7 @@ def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
     large = picture(*steps[:400], "get('k') -> '7'", *steps[400:])
     page = open_page(f"{server.address}linearizability", ready=expect_verdict)
     for content, where, sentence in (
-        (b" " * 5_000_000, "#toasts", "larger than 1 MB"),
+        (b" " * 11_000_000, "#answer", "larger than 10 MB"),
         (large.encode(), "#tools", "around the first violation"),
     ):
         file = {"name": "history.gz", "mimeType": "application/gzip", "buffer": gzip.compress(content)}
@@ -144,4 +144,4 @@ def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
     expect(other.locator("[data-proof]").first).to_be_in_viewport()
     check_accessible(other)
     other.goto(address_of(page)[:200])
-    expect(other.locator("#toasts")).to_contain_text("incomplete or damaged")
+    expect(other.locator("#answer")).to_contain_text("incomplete or damaged")

@@ -236,8 +236,8 @@ def test_the_live_verdict_and_the_exports_agree(seeds: range) -> None:
         word = linearizable(history).word
         # A history doesn't say that a change began after a read had ended, if both were at the same moment.
         assert word in (live.word, "unknown"), seed
-        for text in (to_json("h", history), "\n".join(write_edn(history)).encode()) if history else ():
-            ((_, read_back),) = read_histories(io.BytesIO(text), "h", None)
+        for text in (to_json("h", history).decode(), "\n".join(write_edn(history))) if history else ():
+            ((_, read_back),) = read_histories(io.StringIO(text), "h", None)
             assert linearizable(read_back.operations).word == word, seed
 
 

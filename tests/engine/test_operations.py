@@ -121,8 +121,8 @@ def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], seeds:
             word = linearizable(history).word
             assert live.word == word == search(history).word, (strategy, seed)
             # If everything failed, there's nothing to export: a file without operations is refused.
-            for text in (to_json("h", history), "\n".join(write_edn(history)).encode()) if history else ():
-                ((_, read_back),) = read_histories(io.BytesIO(text), "h", None)
+            for text in (to_json("h", history).decode(), "\n".join(write_edn(history))) if history else ():
+                ((_, read_back),) = read_histories(io.StringIO(text), "h", None)
                 assert linearizable(read_back.operations).word == word, (strategy, seed)
             if strategy == "chain":
                 assert word == "ok" and not any(isinstance(state, StaleReadState) for state in watched), seed

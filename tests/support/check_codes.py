@@ -130,7 +130,6 @@ NOTES: dict[str, tuple[str, ...]] = {
     "stopped_early": (),
     "setup_incomplete": (),
     "skipped_lines": ("count", "line", "value"),
-    "other_encoding": ("count", "line"),
     "no_line_break": ("line", "value"),
     "no_completion": ("count", "line"),
     "time_goes_back": ("count", "line"),
@@ -140,6 +139,5 @@ NOTES: dict[str, tuple[str, ...]] = {
     "no_key": ("count", "first", "key"),
     "no_version": ("count", "first"),
     "pairs_as_keys": ("line",),
-    "all_failed": (),
     "other_initial": ("key", "value"),
 }

@@ -1,5 +1,6 @@
 """Small histories in the formats of other tools."""
 
+import io
 import json
 
 from engine.checks import History, HistoryError
@@ -7,7 +8,7 @@ from engine.checks.formats import read_histories
 
 
 def read(text: str) -> History:
-    ((_, history),) = read_histories(text.encode().splitlines(keepends=True), "it")
+    ((_, history),) = read_histories(io.StringIO(text, newline=""), "it")
     if isinstance(history, HistoryError):
         raise history
     return history
@@ -15,8 +16,8 @@ def read(text: str) -> History:
 
 def error_in(text: str | bytes) -> str:
     """Return a file's only error in short: its line, its code, its field, its other facts, and its count above 1."""
-    data = text.encode() if isinstance(text, str) else text
-    ((line, error),) = read_histories(data.splitlines(keepends=True), "it")
+    decoded = text if isinstance(text, str) else text.decode()
+    ((line, error),) = read_histories(io.StringIO(decoded, newline=""), "it")
     assert isinstance(error, HistoryError), error
     facts = [f"{name}={fact}" for name, fact in error.facts.items() if name not in ("field", "known")]
     count = f"({error.count} times)" if error.count > 1 else ""

@@ -79,7 +79,7 @@ def check(paths: tuple[str, ...], guarantee: JudgedGuarantee, initial: str, as_j
     end of a TTL is a delete without an end, whose "expires" is the position of its write in "ops", counted from 0.
 
     The verdict is ok, violated, or unknown, and says how many operations it covers. It's unknown if there are too many
-    possible orders to check them all, or if no operation got an answer. A history gets no verdict if one of its events
+    possible orders to check them all, or if no operation succeeded. A history gets no verdict if one of its events
     can't be read, if it has no operations, or if it isn't about registers. The others are still checked.
     """
     statuses: set[Status] = set()

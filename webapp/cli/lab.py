@@ -34,6 +34,7 @@ from webapp.cli.status import Status, overall, status_help
 from webapp.i18n.catalog import sentence
 from webapp.lab.exercises import Exercise, exercises
 from webapp.lab.feedback import Report, exercise_named, line_of, report_on, text_of
+from webapp.text_files import file_text
 
 MEGABYTES_MAX = 2_000
 SECONDS_DEFAULT = 300
@@ -177,7 +178,7 @@ def check(
 
 def _source_of(file: Path) -> str:
     """Return a learner's code. Raises OSError, or ValueError if it's empty or isn't UTF-8."""
-    source = file.read_text(encoding="utf-8-sig")
+    source = file_text(file)
     if not source.strip():
         raise ValueError("it's empty")
     return source

@@ -19,10 +19,10 @@ from engine.checks.linearizability.search import BUDGET
 from engine.checks.verdict import Word
 from engine.model.changes import Fact
 from engine.model.operations import OPERATION_TYPES
-from webapp.histories.files import read_room_log
+from webapp.histories.files import HEADER_BYTES, read_room_log
 from webapp.histories.verdicts import Coverage, Judgment, judge, witness_of
 from webapp.runs.run import WORK_MAX
-from webapp.store.log_file import LOG_START
+from webapp.store.log_file import is_log
 
 # Enough for every position of a bar in the widest drawing.
 HISTORIES_MAX = 200
@@ -125,11 +125,10 @@ def charts_of(text: str, initial: WriteId | None = None) -> tuple[list[HistoryCh
     """
     histories: list[History] = []
     problems: list[Unreadable] = []
-    data = text.encode()
-    if data.lstrip().startswith(LOG_START):
-        results = iter([read_room_log(io.BytesIO(data.strip()), "", WORK_MAX)])
+    if is_log(text[:HEADER_BYTES].encode()):
+        results = iter([read_room_log(io.BytesIO(text.encode()), "", WORK_MAX)])
     else:
-        results = read_histories(io.BytesIO(data), "", initial)
+        results = read_histories(io.StringIO(text), "", initial)
     for line, result in results:
         if isinstance(result, HistoryError):
             problems.append(Unreadable(line, result.code, result.facts, result.count))

@@ -4,12 +4,11 @@ from typing import Annotated
 
 from msgspec import Meta
 
-from engine.checks.formats import text_of
 from engine.model.outcomes import Refused
 from webapp.histories.jobs import CheckHistories
 from webapp.server.endpoints import ApiCall, Arguments, Endpoints, JobStream
 
-TEXT_BYTES_MAX = 1_000_000
+TEXT_BYTES_MAX = 10_000_000
 
 
 endpoints = Endpoints()
@@ -26,5 +25,4 @@ def check_histories(call: ApiCall, query: CheckArguments) -> JobStream[CheckHist
     """Return a chart with a verdict for each history in the request body."""
     too_long = Refused("invalid", "text", reason=f"expected at most {TEXT_BYTES_MAX:,} bytes")
     body = call.body(TEXT_BYTES_MAX, too_long)
-    # Only the bytes wait for their turn: text can be larger.
-    return JobStream(lambda: CheckHistories(text_of(body), query.initial))
+    return JobStream(lambda: CheckHistories(body, query.initial))

@@ -2,7 +2,6 @@
 
 import gzip
 import zlib
-from codecs import BOM_UTF8
 from collections import deque
 from collections.abc import Callable, Iterator
 from io import BufferedReader
@@ -14,12 +13,16 @@ from engine.checks.formats import Found, read_histories, with_operations
 from engine.checks.history import WriteId
 from engine.model.changes import Change
 from webapp.i18n.catalog import sentence
-from webapp.store.log_file import LOG_START, LogFileError, read_log
+from webapp.store.log_file import LogFileError, is_log, read_log
+from webapp.text_files import NotUtf8, decode_lines
 
 if TYPE_CHECKING:
     from webapp.runs.run import Run
 
 OnReplay: TypeAlias = Callable[["Run", list[Change]], None]
+
+# How much of a file to search for the header of a room's log.
+HEADER_BYTES = 8192
 
 # Each has all events of a run. The first is the most exact, and a run that was interrupted only has the last.
 RUN_FILES = ("history.edn", "history.txt", "jepsen.log")
@@ -77,11 +80,13 @@ def read_file(
     try:
         is_gzip = file.peek(2).startswith(b"\x1f\x8b")
         stream = cast(BufferedReader, gzip.GzipFile(fileobj=file)) if is_gzip else file
-        if stream.peek(len(BOM_UTF8 + LOG_START)).removeprefix(BOM_UTF8).startswith(LOG_START):
+        if is_log(stream.peek(HEADER_BYTES)):
             yield read_room_log(stream, name, on_replay=on_replay)
             return
-        for line, history in read_histories(stream, name, initial):
+        for line, history in read_histories(decode_lines(stream), name, initial):
             yield line, history
+    except NotUtf8 as error:
+        yield error.line, HistoryError("not_utf8", "")
     except EOFError, gzip.BadGzipFile, zlib.error:
         yield line + 1, HistoryError("damaged_gzip", "")
 

@@ -7,7 +7,7 @@ from engine.checks import History
 from engine.checks.winners import one_winner
 from engine.model.changes import Change
 from engine.model.guarantees import JudgedGuarantee
-from webapp.histories.verdicts import NO_ANSWERS, Judgment, coverage_of, judge
+from webapp.histories.verdicts import NO_ANSWERS, Judgment, coverage_of, has_success, judge
 
 if TYPE_CHECKING:
     from engine import Simulation
@@ -42,8 +42,7 @@ def judge_guarantee(guarantee: JudgedGuarantee, history: History, evidence: Evid
     else:
         raise ValueError(f"Only a simulation can be checked for {guarantee}, because that needs the nodes' versions.")
 
-    coverage = coverage_of(history)
-    if coverage.has_no_answers and guarantee != "convergence":
+    if not has_success(history) and guarantee != "convergence":
         verdict = NO_ANSWERS
     keys = {str(verdict.facts["key"]): verdict} if "key" in verdict.facts else {}
-    return Judgment(verdict, keys, coverage, list(history.notes))
+    return Judgment(verdict, keys, coverage_of(history), list(history.notes))

@@ -24,11 +24,6 @@ class Coverage(Struct, frozen=True):
     failed: int
     unanswered: int
 
-    @property
-    def has_no_answers(self) -> bool:
-        """Whether there's nothing to explain. Such a history is unknown, not ok."""
-        return self.unanswered == self.operations
-
 
 class Judgment(Struct, frozen=True):
     """The verdict on a whole history and on each key. ``notes`` has the history's own notes first."""
@@ -45,17 +40,21 @@ def judge(history: History, budget: int = BUDGET) -> Judgment:
     coverage = coverage_of(history)
     notes = list(history.notes)
     verdict = most_important(keys, history.operations)
-    if coverage.has_no_answers:
+    if verdict.word != "violated" and not has_success(history):
         verdict = NO_ANSWERS
         keys = dict.fromkeys(keys, NO_ANSWERS)
-    elif coverage.unanswered + coverage.failed == coverage.operations:
-        notes.append(Note("all_failed"))
     if verdict.word == "violated":
         key = str(verdict.facts["key"])
         value = _other_initial([op for op in history.operations if op.key == key], budget // (10 * GUESSES_MAX))
         if value is not None:
             notes.append(Note("other_initial", {"key": key, "value": quoted(value)}))
     return Judgment(verdict, keys, coverage, notes)
+
+
+def has_success(history: History) -> bool:
+    """Return True if an operation has ended with OK. Without one, even a dead database would keep every guarantee."""
+    answered = (op for op in history.operations if op.id != INITIAL and op.end_us is not None)
+    return any(op.kind not in ("refused", "maybe") for op in answered)
 
 
 def coverage_of(history: History) -> Coverage:

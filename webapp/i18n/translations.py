@@ -4,7 +4,6 @@ import gettext
 import hashlib
 import io
 import re
-from codecs import BOM_UTF8
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -20,6 +19,7 @@ from msgspec import Struct
 from webapp.i18n.catalog import ENGLISH, Language, form_code
 from webapp.paths import CONTENT, PARSED_TRANSLATIONS
 from webapp.settings import TRANSLATION
+from webapp.text_files import file_text
 
 # A text, or its plural forms.
 Forms: TypeAlias = tuple[str, ...]
@@ -163,8 +163,8 @@ class _Entries(Struct, frozen=True):
     faults: list[tuple[str, str]]
 
 
-def _parse(content: bytes, tag: str) -> _Entries:
-    po_file = read_po(io.BytesIO(content), locale=tag.replace("-", "_"), abort_invalid=True)
+def _parse(content: str, tag: str) -> _Entries:
+    po_file = read_po(io.StringIO(content), locale=tag.replace("-", "_"), abort_invalid=True)
     entries = _Entries(po_file.plural_expr, [], [])
     for entry in po_file:
         context = entry.context or ""
@@ -179,11 +179,11 @@ def _parse(content: bytes, tag: str) -> _Entries:
     return entries
 
 
-def _cached(content: bytes, tag: str) -> _Entries:
+def _cached(content: str, tag: str) -> _Entries:
     """Parsing a whole translation takes a second, so keep the result for the next start, if that's possible."""
     if PARSED_TRANSLATIONS is None:
         return _parse(content, tag)
-    digest = hashlib.sha256(content + Path(__file__).read_bytes()).hexdigest()[:12]
+    digest = hashlib.sha256(content.encode() + Path(__file__).read_bytes()).hexdigest()[:12]
     file = PARSED_TRANSLATIONS / f"{tag}-{digest}.json"
     with suppress(OSError, ValueError, msgspec.DecodeError):
         return msgspec.json.decode(file.read_bytes(), type=_Entries)
@@ -201,7 +201,7 @@ def _read(path: Path, tag: str) -> Translation:
     code = tag.replace("_", "-")
     locale = _locale(code)
     try:
-        entries = _cached(path.read_bytes().removeprefix(BOM_UTF8), tag)
+        entries = _cached(file_text(path), tag)
         known = {(context, english): translated for context, english, translated in entries.usable}
         words = _words(known, locale, gettext.c2py(entries.plural_rule))
     except IndexError, ZeroDivisionError:

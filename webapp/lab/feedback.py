@@ -13,6 +13,7 @@ from engine.model.sentence import Sentence
 from engine.model.spelling import suggestion
 from webapp.i18n.catalog import ENGLISH, listed, sentence
 from webapp.lab.exercises import Exercise, exercises, read_exercise
+from webapp.text_files import NotUtf8, file_text
 
 # The facts that can have the IDs of clients, as in static/js/lib/words.js.
 _ABOUT_CLIENTS = ("client", "actor", "source", "target", "groups", "other")
@@ -129,7 +130,9 @@ def exercise_named(name: str, folder: Path = Path()) -> Exercise:
     if name.endswith(".py"):
         try:
             path = folder / name if (folder / name).exists() else Path(name)
-            return read_exercise(path.read_text(encoding="utf-8-sig"), name)
+            return read_exercise(file_text(path), name)
+        except NotUtf8 as error:
+            raise ValueError(f"cannot read the exercise {name}: {error}") from None
         except OSError as error:
             raise ValueError(
                 f"cannot read the exercise {folder / name}: {error.strerror}. Name it with --exercise"

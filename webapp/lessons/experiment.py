@@ -18,6 +18,7 @@ from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX, Count
 from engine.model.values import ClientId
 from webapp.runs.commands import SPEED_DEFAULT, Speed, Stop
+from webapp.text_files import NotUtf8, file_text
 
 
 class LessonProblem(Struct, frozen=True, order=True):
@@ -514,12 +515,11 @@ def _fields_of(pattern: Pattern, base: type[Pattern]) -> dict[str, Any]:
 def read_text(path: Path) -> str:
     """Return the text of a file. Raises BrokenLesson."""
     try:
-        return path.read_text(encoding="utf-8-sig")
+        return file_text(path)
     except OSError as error:
         raise BrokenLesson(LessonProblem(path.name, 1, f"cannot be read: {error.strerror}.")) from None
-    except UnicodeDecodeError as error:
-        line = error.object.count(b"\n", 0, error.start) + 1
-        raise BrokenLesson(LessonProblem(path.name, line, f"is not UTF-8: {error.reason}")) from None
+    except NotUtf8 as error:
+        raise BrokenLesson(LessonProblem(path.name, error.line, f"is not UTF-8. {error.advice}")) from None
 
 
 def read_yaml[S](path: Path, kind: type[S]) -> tuple[S, YamlFile]:

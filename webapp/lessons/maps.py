@@ -4,7 +4,6 @@ A step's *map* has each situation that its allowed moves reach, from any way thr
 moves from there. The page takes its hints from the maps. An *ending* is a run in which a step's tasks are done.
 """
 
-from codecs import BOM_UTF8
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
@@ -21,6 +20,7 @@ from engine.model.commands import Command
 from webapp.lessons.experiment import Experiment, LessonStep
 from webapp.lessons.lesson import REACTION_S, Lesson, Player
 from webapp.lessons.situations import Features, Situation, describe, features_of, name_of
+from webapp.text_files import NotUtf8, file_text
 
 # The limit for exploring a lesson, in simple moves: about two minutes. A goal with ever new situations ends here.
 MOVES_MAX = 40_000
@@ -75,8 +75,8 @@ def saved_hints(lesson: Lesson) -> HintFile | None:
     """Return the hints in a lesson's file. None: there's no such file, or it's for another version of the lesson."""
     try:
         file = lesson.hints_file
-        hints = msgspec.json.decode(file.read_bytes().removeprefix(BOM_UTF8), type=HintFile) if file else None
-    except OSError, msgspec.DecodeError:
+        hints = msgspec.json.decode(file_text(file), type=HintFile) if file else None
+    except OSError, NotUtf8, msgspec.DecodeError:
         return None
     return hints if hints and hints.fingerprint == fingerprint(lesson) else None
 

@@ -30,6 +30,7 @@ from webapp.lti.outgoing import BadAnswer, check_stays, platform_session
 from webapp.server.limits.retention import wall_ms
 from webapp.settings import SettingError
 from webapp.store.log_store import StoreFailed
+from webapp.text_files import file_text
 
 KEYS_FRESH_MS = 300_000
 # If a platform's keys can't be fetched, the last ones work for this long.
@@ -199,7 +200,7 @@ def _public_key(private_pem: bytes) -> str:
 def _read_file(path: Path) -> tuple[list[Platform], bytes]:
     """Return the platforms that are registered by hand, and our key for them. Raises SettingError."""
     try:
-        file = msgspec.toml.decode(path.read_text(encoding="utf-8-sig"), type=_File)
+        file = msgspec.toml.decode(file_text(path), type=_File)
         pem = (path.parent / file.private_key).read_bytes()
         _public_key(pem)
     except (OSError, TypeError, ValueError) as error:

@@ -26,6 +26,7 @@ from webapp.server.limits.usage import SERVER, Usage
 from webapp.server.memory import Memory
 from webapp.server.monitoring import SECRET, Health, Metrics, StoreMonitor, decorated, doctor_signer
 from webapp.server.policy import Policy
+from webapp.server.transport.codec import PACKET_BYTES_MAX
 from webapp.server.transport.sockets import Connection, Sockets
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_upgraded
@@ -208,6 +209,8 @@ def body[A: Struct](form: type[A]) -> A:
     if request.mimetype != "application/json":
         # Browsers don't let other sites send this type without permission, which prevents cross-site requests.
         raise Refused("invalid", reason="expected application/json")
+    if len(request.get_data()) > PACKET_BYTES_MAX:
+        raise Refused("invalid", reason=f"expected at most {PACKET_BYTES_MAX:,} bytes")
     if connection := request.environ.get(CONNECTION):
         connection.reserve_for_json(request.get_data())
     return parse_json(request.get_data(), form)

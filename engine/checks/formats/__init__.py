@@ -6,6 +6,7 @@ or as a note on the history.
 
 import re
 from collections.abc import Iterable, Iterator
+from io import StringIO
 from typing import TypeAlias
 
 import msgspec
@@ -13,7 +14,7 @@ import msgspec
 from engine.checks import History, HistoryError, from_json
 from engine.checks.formats.drawing import read_drawings
 from engine.checks.formats.jepsen import TYPES, events_in_edn, history_of_events
-from engine.checks.formats.jepsen_log import EVENT_IN_LINE, NOT_UTF8, RESEMBLES_EVENT, events_in
+from engine.checks.formats.jepsen_log import EVENT_IN_LINE, RESEMBLES_EVENT, events_in
 from engine.checks.formats.porcupine import read_picture
 from engine.checks.history import DIGITS_MAX, Note, WriteId, json_error
 
@@ -32,11 +33,9 @@ _DRAWING = re.compile(r'^[^{"\n]*\|(-(?!INFO|WARN|ERROR)|[WR][a-z]\w*+[|>])', re
 _JSON_EVENT = re.compile(r'"(?:process|f)"\s*+:')
 _JSON_OPERATION = re.compile(r'"client"\s*+:')
 _JSON_LOG = re.compile(r'"logger_name"\s*+:')
-# What the error handler "surrogateescape" turns invalid bytes into.
-_ESCAPED_BYTES = dict.fromkeys(range(0xDC80, 0xDD00), NOT_UTF8)
 
 
-def read_histories(lines: Iterable[bytes], name: str, initial: WriteId | None = None) -> Iterator[Found]:
+def read_histories(lines: Iterable[str], name: str, initial: WriteId | None = None) -> Iterator[Found]:
     """Read the histories in a file, each with the line where it begins. The errors come last, each kind only once.
 
     A file of JSON lines is read line by line. ``name`` names a history if its format doesn't. ``initial`` is the value
@@ -79,31 +78,24 @@ def parse_value(text: str) -> WriteId | None:
     return text[1:-1] if is_quoted else text
 
 
-def text_of(data: bytes | bytearray) -> str:
-    """Decode UTF-8, and mark each invalid byte. No operation may have a mark: two values could look the same."""
-    try:
-        return data.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        return data.decode("utf-8-sig", "surrogateescape").translate(_ESCAPED_BYTES)
-
-
-def _read(lines: Iterable[bytes], name: str, initial: WriteId | None) -> Iterator[Found]:
+def _read(lines: Iterable[str], name: str, initial: WriteId | None) -> Iterator[Found]:
     """Read a file line by line if its first line is a history in JSON, and otherwise as a whole."""
     numbered_lines = enumerate(lines, start=1)
     nonblank_lines = ((number, line) for number, line in numbered_lines if line.strip())
-    first_number, first_line = next(nonblank_lines, (1, b""))
-    if _is_history(first_line):
-        yield first_number, _history_or_error(first_line, initial)
+    first_number, first_line = next(nonblank_lines, (1, ""))
+    if _is_history(first_line.encode()):
+        yield first_number, _history_or_error(first_line.encode(), initial)
         for number, line in nonblank_lines:
-            yield number, _history_or_error(line, initial)
+            yield number, _history_or_error(line.encode(), initial)
         return
 
     # ``join`` would need 90 bytes for each line.
-    data = bytearray(b"\n" * (first_number - 1) + first_line)
-    for _, line in numbered_lines:
-        data += line
+    whole = StringIO()
+    whole.write("\n" * (first_number - 1) + first_line)
+    whole.writelines(line for _, line in numbered_lines)
+    text = whole.getvalue().replace("\r\n", "\n").replace("\r", "\n")
+    whole.close()
     try:
-        text = text_of(data).replace("\r\n", "\n").replace("\r", "\n")
         yield from _read_whole(text, name, initial)
     except HistoryError as error:
         yield first_number, error
@@ -124,9 +116,6 @@ def _read_whole(text: str, name: str, initial: WriteId | None) -> Iterator[Found
     is_markup_or_data = is_html or _JSON.match(start) or _EDN.match(start)
     if not is_markup_or_data and EVENT_IN_LINE.search(text):
         yield 1, history_of_events(events_in(enumerate(text.split("\n"), start=1), notes), name, initial, notes)
-    elif NOT_UTF8 in text:
-        # Only a log has lines that aren't part of the history.
-        raise HistoryError("not_utf8", "").at(text.count("\n", 0, text.index(NOT_UTF8)) + 1)
     elif is_html:
         yield 1, read_picture(text, name, initial)
     elif _EDN.match(start):
@@ -223,8 +212,6 @@ def _is_history(line: bytes) -> bool:
 
 
 def _history_or_error(line: bytes, initial: WriteId | None) -> History | HistoryError:
-    if NOT_UTF8.encode() in line:
-        return HistoryError("not_utf8", "")
     try:
         return from_json(line, initial)
     except HistoryError as error:

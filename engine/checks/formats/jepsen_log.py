@@ -10,8 +10,6 @@ form depends on the version and its settings:
 
 Other log messages aren't events, and may have more lines, such as a stack trace. So may an event's error. But if
 such a line resembles an event, or comes from the logger of events, a note says that it was skipped.
-
-Java logs the system's error messages in the system's encoding. Such bytes are only an error in an operation.
 """
 
 import re
@@ -23,9 +21,6 @@ from engine.checks import HistoryError
 from engine.checks.formats.edn import Keyword, read_forms
 from engine.checks.formats.jepsen import KINDS, TYPES, Event
 from engine.checks.history import Note, clipped
-
-# Stands for a byte that isn't UTF-8, as in static/js/histories/link.js. Unicode reserves it for uses like this.
-NOT_UTF8 = "\uffff"
 
 # Only text that is shorter than this goes into the cache, which keeps the cache small.
 _CACHED_LENGTH = 30
@@ -63,13 +58,9 @@ def events_in(lines: Iterable[tuple[int, str]], notes: list[Note]) -> Iterator[t
         # A history.txt has nothing but events.
         for number, line in scanner.stray_lines:
             yield number, _damaged(line)
-        for number in scanner.foreign_lines:
-            yield number, HistoryError("not_utf8", "")
     elif scanner.stray_lines:
         number, line = scanner.stray_lines[0]
         notes.append(Note("skipped_lines", {"count": len(scanner.stray_lines), "line": number, "value": clipped(line)}))
-    if scanner.foreign_lines:
-        notes.append(Note("other_encoding", {"count": len(scanner.foreign_lines), "line": scanner.foreign_lines[0]}))
     if scanner.last_read:
         # No line break follows it, so it may have lost digits.
         number, line = scanner.last_read
@@ -82,14 +73,12 @@ class _LogScanner:
     Attributes:
         is_log: Whether any line had the prefix of a logger.
         stray_lines: The skipped lines that may have been events, with their numbers.
-        foreign_lines: The numbers of the skipped lines that have bytes in another encoding.
         last_read: The latest line's number and event, if it ends with a number that a read returned.
     """
 
     def __init__(self) -> None:
         self.is_log = False
         self.stray_lines: list[tuple[int, str]] = []
-        self.foreign_lines: list[int] = []
         self.last_read: tuple[int, str] | None = None
         # The kind of prefix of the first event. A mix may be a second copy of the history.
         self._first_prefix: str | None = None
@@ -108,22 +97,12 @@ class _LogScanner:
         logger = _LOGGER.search(line)
         start = logger.end() if logger else 0
         prefix, match = _find_event(line, start)
-        if NOT_UTF8 in line and self._is_in_operation(line, match, has_event_logger=bool(logger)):
-            return HistoryError("not_utf8", "")
         if match:
             return self._accept(number, prefix, match)
         if _is_damaged(line, start) and (logger or not self._may_continue):
             return _damaged(line)
         self._skip(number, line, has_event_logger=bool(logger))
         return None
-
-    def _is_in_operation(self, line: str, event: re.Match[str] | None, has_event_logger: bool) -> bool:
-        """Return True if a line's bytes in another encoding are in an operation, or may have made one unreadable."""
-        if event:
-            is_fault = "nemesis" in event["process"] and event["f"] not in KINDS
-            return NOT_UTF8 in event[0] and not is_fault
-        readable = line.replace(NOT_UTF8, "")
-        return has_event_logger or self._resembles_event(line) or self._resembles_event(readable)
 
     def _resembles_event(self, line: str) -> bool:
         return not self._is_in_analysis and bool(RESEMBLES_EVENT.search(line))
@@ -157,9 +136,7 @@ class _LogScanner:
             has_info_level = level is not None and level[0] == "INFO"
             is_harmless = self._may_continue and not has_info_level
 
-        if NOT_UTF8 in line:
-            self.foreign_lines.append(number)
-        elif self._resembles_event(line) or not is_harmless:
+        if self._resembles_event(line) or not is_harmless:
             self.stray_lines.append((number, line.strip()))
 
 
@@ -184,8 +161,6 @@ def _is_damaged(line: str, start: int) -> bool:
 
 
 def _damaged(text: str) -> HistoryError:
-    if NOT_UTF8 in text:
-        return HistoryError("not_utf8", "")
     return HistoryError("damaged_event", "", value=clipped(text.strip()))
 
 

@@ -158,7 +158,7 @@ export function choices(editor) {
   const mark = (/** @type {HistoryChart} */ chart) => {
     const guess = guesses.get(chart.id);
     if (guess) return html`<small>${t(guess.isRight ? "history.was_right" : "history.was_wrong")}</small>`;
-    const word = !guessFirst && charts !== examples && editor.checker.verdict(chart)?.word;
+    const word = !guessFirst && !editor.loading && charts !== examples && editor.checker.verdict(chart)?.word;
     return word
       ? html`<b role="img" data-word=${word} aria-label=${t(`history.mark.${word}`)}>${SIGNS[word]}</b>`
       : nothing;

@@ -13,10 +13,12 @@
  * @property {string} error why the text wasn't checked, or ""
  */
 import { toast } from "../lib/dom.js";
+import { FileError } from "../lib/files.js";
 import { t } from "../lib/words.js";
 import { typeOf } from "../model/operations.js";
 import { columnOf, fits, nearest, newBar, newChart, positions, replaced, textOf, widened } from "./chart.js";
 import { Checker, check } from "./checker.js";
+import { checkSize } from "./link.js";
 
 const UNDO_MAX = 200;
 const BLANK = newChart();
@@ -81,20 +83,33 @@ export class Editor {
   }
 
   /**
-   * Check a text, and show it unless something else has happened by then.
-   * @param {string} text
+   * Check a text, and show it unless something else has happened by then. If it's refused, show the reason instead.
+   * @param {string | Promise<string>} source the text, or a file's that's being read. That may throw a FileError
    * @param {{ initial?: string, number?: number, after_ms?: number }} [options] after_ms: how long to wait for more
    *   typing
    */
-  async load(text, { initial = this.initial, number = this.sheet.number, after_ms = 0 } = {}) {
-    const loading = { text, initial };
+  async load(source, { initial = this.initial, number = this.sheet.number, after_ms = 0 } = {}) {
+    const loading = { text: typeof source === "string" ? source : "", initial };
     this.loading = loading;
     this.select(null);
-    await new Promise((resolve) => setTimeout(resolve, after_ms));
-    if (this.loading !== loading) return;
-    const answer = await check(text, initial);
-    if (this.loading === loading)
-      this.#commit({ ...answer, text, initial, number: answer.charts[number] ? number : 0 });
+    try {
+      const text = await source;
+      checkSize(new Blob([text]).size);
+      loading.text = text;
+      await new Promise((resolve) => setTimeout(resolve, after_ms));
+      if (this.loading !== loading) return;
+      const answer = await check(text, initial);
+      if (this.loading === loading)
+        this.#commit({ ...answer, text, initial, number: answer.charts[number] ? number : 0 });
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      if (this.loading === loading) this.refuse(error.message);
+    }
+  }
+
+  /** Replace the sheet with the reason why another can't be opened. Undo brings it back. @param {string} reason */
+  refuse(reason) {
+    this.#commit({ ...sheetOf([], 0, ""), problems: [reason] });
   }
 
   retry() {

@@ -12,7 +12,7 @@ import { check } from "./checker.js";
 import { Editor } from "./editor.js";
 import { exampleHistories } from "./examples.js";
 import { focusSelected, startInput } from "./input.js";
-import { BYTES_MAX, readFile, readLink, writeLink } from "./link.js";
+import { isLong, readFile, readLink, writeLink } from "./link.js";
 import { timelines } from "./timelines.js";
 
 // Wait for a pause before checking typed text, or updating the address. Safari limits how often a page may do the
@@ -26,21 +26,25 @@ keepSamples();
 const editor = new Editor(draw);
 const plot = byId("timelines");
 const field = byId("history-text", HTMLTextAreaElement);
+const PLACEHOLDER = field.placeholder;
 const initialField = byId("history-initial", HTMLInputElement);
 const picker = byId("history-file", HTMLInputElement);
 const button = (/** @type {string} */ id) => byId(id, HTMLButtonElement);
 const isField = (/** @type {EventTarget | null} */ target) => target === field || target === initialField;
 let addressTimer = 0;
 let drawnId = editor.chart.id;
+/** Whether the next input in the field replaces all of its text. */
+let isReplacingAll = false;
 
 function draw() {
   byId("answer").classList.toggle("exercise", editor.guessFirst);
   for (const [id, view] of Object.entries({ answer, timelines, tools, choices, remark })) show(view(editor), byId(id));
+  const problems = editor.loading ? [] : editor.sheet.problems.slice(0, PROBLEMS_MAX);
   show(
-    editor.sheet.problems.slice(0, PROBLEMS_MAX).map((problem) => html`<p class="problem">${problem}</p>`),
+    problems.map((problem) => html`<p class="problem">${problem}</p>`),
     byId("problems"),
   );
-  if (field.value !== editor.text) field.value = editor.text;
+  drawText();
   if (initialField.value !== editor.initial) initialField.value = editor.initial;
   button("undo").disabled = !editor.past.length;
   button("redo").disabled = !editor.future.length;
@@ -49,6 +53,15 @@ function draw() {
   drawnId = editor.chart.id;
   clearTimeout(addressTimer);
   addressTimer = window.setTimeout(updateAddress, PAUSE_MS);
+}
+
+function drawText() {
+  const isShown = !isLong(editor.text);
+  // A field only has line feeds. Setting its value again would move the cursor.
+  const text = isShown ? editor.text.replace(/\r\n?/g, "\n") : "";
+  if (field.value !== text) field.value = text;
+  byId("history-long").hidden = isShown;
+  field.placeholder = isShown ? PLACEHOLDER : "";
 }
 
 function scrollToProof() {
@@ -61,38 +74,34 @@ async function updateAddress() {
   const { text, initial, guessFirst, sheet } = editor;
   // A chart that was left empty isn't in the text.
   const number = sheet.charts.slice(0, sheet.number).filter(({ bars, verdict }) => bars.length || verdict).length;
-  const fragment = await writeLink({ text, initial, number, guessFirst });
+  const fragment = isLong(text) ? "" : await writeLink({ text, initial, number, guessFirst });
   if (text === editor.text) history.replaceState(null, "", `#${fragment}`);
 }
 
 async function openAddress() {
   clearTimeout(addressTimer);
-  const link = await readLink(location.hash.slice(1)).catch(() => toast(t("history.bad_link")));
+  const link = await readLink(location.hash.slice(1)).catch(() => editor.refuse(t("history.bad_link")));
   editor.guessFirst = link?.guessFirst ?? false;
   if (typeof link?.text === "string") await editor.load(link.text, link);
   editor.examples = (await examples).charts;
-  if (editor.text || editor.sheet.charts.length) draw();
+  if (editor.text || editor.loading || editor.sheet.charts.length || editor.sheet.problems.length) draw();
   else editor.open(editor.examples[0] ?? newChart());
 }
 
-/** @param {string} text */
-function openText(text, after_ms = 0) {
-  // Typing edits this history. Anything else is another one, which has its own initial value.
-  const initial = after_ms ? editor.initial : "";
-  if (new Blob([text]).size <= BYTES_MAX) return void editor.load(text, { initial, after_ms });
-  toast(t("history.too_long"));
-  draw();
+/** Replace the history. @param {string | Promise<string>} text */
+function openAnother(text, after_ms = 0) {
+  // The initial value belongs to the history that goes, unless it was typed before there was any.
+  const initial = editor.text.trim() ? "" : editor.initial;
+  void editor.load(text, { initial, number: 0, after_ms });
 }
 
 /** @param {File | undefined} file */
 function openFile(file) {
-  if (file)
-    readFile(file, { isLog: true }).then(openText, (error) =>
-      toast(t(error instanceof RangeError ? "history.too_long" : "history.bad_file")),
-    );
+  if (file) openAnother(readFile(file));
 }
 
 async function copyLink() {
+  if (isLong(editor.text)) return toast(t("history.no_link"));
   await updateAddress();
   try {
     await copyUrl(location.href);
@@ -114,7 +123,15 @@ onClick("add-bar", () => {
 });
 
 startInput(editor, plot);
-field.addEventListener("input", () => openText(field.value, PAUSE_MS));
+field.addEventListener("beforeinput", () => {
+  const { value, selectionStart, selectionEnd } = field;
+  isReplacingAll = !(value.slice(0, selectionStart) + value.slice(selectionEnd)).trim();
+});
+field.addEventListener("input", () => {
+  if (isReplacingAll || !field.value.trim()) openAnother(field.value, PAUSE_MS);
+  else void editor.load(field.value, { after_ms: PAUSE_MS });
+  isReplacingAll = false;
+});
 initialField.addEventListener(
   "input",
   () => void editor.load(editor.text, { initial: initialField.value, after_ms: PAUSE_MS }),
@@ -123,9 +140,11 @@ picker.addEventListener("change", () => {
   openFile(picker.files?.[0]);
   picker.value = "";
 });
-document.addEventListener("paste", ({ target, clipboardData }) => {
-  const text = clipboardData?.getData("text");
-  if (text && !isField(target)) openText(text);
+document.addEventListener("paste", (event) => {
+  const text = event.clipboardData?.getData("text") ?? "";
+  if (!text || (isField(event.target) && !isLong(text))) return;
+  event.preventDefault();
+  openAnother(text);
 });
 document.addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
 document.addEventListener("drop", (event) => {

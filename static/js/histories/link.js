@@ -5,11 +5,13 @@
  *   the history on screen
  */
 import { fromBase64, toBase64 } from "../lib/base64.js";
+import { FileError, readText } from "../lib/files.js";
+import { t } from "../lib/words.js";
 
 // The same limit as in webapp/histories/endpoints.py.
-export const BYTES_MAX = 1_000_000;
-// Stands for invalid bytes. The checker refuses it in an operation (engine/checks/formats/jepsen_log.py).
-const NOT_UTF8 = "\uffff";
+const BYTES_MAX = 10_000_000;
+// Browsers refuse the link of a longer text, and take seconds to show it in a field.
+const EDITABLE_MAX = 1_000_000;
 // Longer texts are compressed.
 const PLAIN_MAX = 400;
 
@@ -37,7 +39,7 @@ export async function writeLink({ text, initial, number, guessFirst }) {
 export async function readLink(fragment) {
   const fields = new URLSearchParams(fragment);
   const base64 = fields.get("gzip");
-  const text = base64 ? await readFile(new Blob([fromBase64(base64)])) : fields.get("text");
+  const text = base64 ? await readFile(new File([fromBase64(base64)], "")) : fields.get("text");
   return {
     text,
     initial: fields.get("initial") ?? "",
@@ -46,30 +48,37 @@ export async function readLink(fragment) {
   };
 }
 
+/** Return true if a text can be checked, but is too long for a link or a field. @param {string} text */
+export const isLong = (text) => text.length > EDITABLE_MAX;
+
+/** Throw a FileError if the checker doesn't take this many bytes. @param {number} size */
+export function checkSize(size) {
+  if (size > BYTES_MAX) throw new FileError(t("history.too_large", { megabytes: BYTES_MAX / 1_000_000 }));
+}
+
 /**
- * Return a file's text, also if it's compressed with gzip. Throw a RangeError if it's too long, and another error if
- * it's damaged.
- * @param {Blob} file
- * @param {{ isLog?: boolean }} [options] isLog: mark bytes that aren't UTF-8 instead of throwing. The checker decides
- *   whether they matter
+ * Return a file's text, also if it's compressed with gzip. Throw a FileError if it can't be used.
+ * @param {File} file
  */
-export async function readFile(file, { isLog = false } = {}) {
-  const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
-  const isGzip = first === 0x1f && second === 0x8b;
-  const stream = isGzip ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream();
-  const reader = stream.getReader();
+export async function readFile(file) {
   const chunks = [];
   let size = 0;
-  for (let read = await reader.read(); !read.done; read = await reader.read()) {
-    size += read.value.length;
-    if (size > BYTES_MAX) throw new RangeError("too long");
-    chunks.push(read.value);
-  }
-  const bytes = await new Blob(chunks).arrayBuffer();
   try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    const reader = (await unpacked(file)).getReader();
+    for (let read = await reader.read(); !read.done; read = await reader.read()) {
+      size += read.value.length;
+      checkSize(size);
+      chunks.push(read.value);
+    }
   } catch (error) {
-    if (!isLog) throw error;
-    return new TextDecoder().decode(bytes).replaceAll("\ufffd", NOT_UTF8);
+    throw error instanceof FileError ? error : new FileError(t("history.damaged", { name: file.name }));
   }
+  return readText(new File(chunks, file.name));
+}
+
+/** @param {File} file */
+async function unpacked(file) {
+  const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
+  const isGzip = first === 0x1f && second === 0x8b;
+  return isGzip ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream();
 }

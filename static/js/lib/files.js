@@ -1,4 +1,4 @@
-/** The one place where a user's file becomes text. */
+/** The one place where a user's file becomes text. webapp/text_files.py does the same in Python. */
 import { t } from "./words.js";
 
 /** A file can't be used. The message is for the user: it names the file, the cause, and what to do. */

@@ -97,7 +97,7 @@ def test_sessions_know_that_a_tombstone_has_a_version() -> None:
 
 
 def read(text: str, initial: int | None = None) -> str:
-    ((_, found),) = read_histories(io.BytesIO(text.encode()), "h", initial)
+    ((_, found),) = read_histories(io.StringIO(text), "h", initial)
     return found.code if isinstance(found, HistoryError) else linearizable(found.operations).word
 
 

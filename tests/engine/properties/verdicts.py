@@ -62,7 +62,7 @@ def comparisons(run: ObservedRun) -> Iterator[tuple[str, Verdict, bool]]:
     holds = all(is_linearizable(key.calls, run.settings.datatype) for key in keys.values())
     yield "linearizability", checks.linearizable(history), holds
     yield "linearizability, live", monitor.verdict, holds
-    for name, text in (("JSON", checks.to_json("", history)), ("EDN", "\n".join(write_edn(history)).encode())):
+    for name, text in (("JSON", checks.to_json("", history).decode()), ("EDN", "\n".join(write_edn(history)))):
         for _, saved in read_histories([text], name) if history else ():
             yield f"linearizability, as {name}", checks.linearizable(saved.operations), holds
     holds = all(disks.have_converged(key, replicas(name)) for name, key in keys.items())

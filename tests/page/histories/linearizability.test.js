@@ -65,6 +65,13 @@ test("the initial value is suggested, stays in the link, and applies to edits", 
   await page.shows("#answer .history-order", "write 2");
   await page.fill("#history-initial", "5");
   await page.shows("#answer", "No.");
+
+  // Another history doesn't inherit it.
+  page.one(TEXT).select();
+  page.one(TEXT).dispatchEvent(new page.window.Event("beforeinput"));
+  await page.fill(TEXT, "A: |--Rx--|");
+  await page.shows("#answer", "Yes.");
+  assert.equal(page.one("#history-initial").value, "");
 });
 
 test("the answer says what wasn't checked, and an error comes once", async () => {
@@ -76,5 +83,15 @@ test("the answer says what wasn't checked, and an error comes once", async () =>
   await page.shows("#answer", "Part of the text wasn’t checked. Line 4: |-Q-| isn’t an operation.");
   await page.shows("#problems", "This error occurs 2 times.");
   await page.fill(TEXT, "0 :invoke :write 1\n0 :fail :write 1\n");
-  await page.shows("#answer", "No operation succeeded");
+  await page.shows("#answer", "The checker can’t tell.");
+});
+
+test("the reason for a refusal replaces the verdict", async () => {
+  const page = await open();
+  await page.shows("#answer", "No.");
+  await page.fill(TEXT, "x".repeat(10_000_001));
+  await page.shows("#answer", "It’s larger than 10 MB.");
+  await page.gone("#answer [data-word], .chart-bar");
+  await page.press("#undo");
+  await page.shows("#answer", "No.");
 });

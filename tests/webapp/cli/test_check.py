@@ -10,11 +10,10 @@ from click.testing import CliRunner, Result
 
 import quorumscope as qs
 from engine import ENGINE_VERSION
-from engine.checks.formats import text_of
 from tests.support.history_files import WRITE_1, edn
 from tests.support.server import CONSOLE
 from webapp.cli.check import check
-from webapp.histories.charts import charts_of
+from webapp.histories.jobs import CheckHistories
 from webapp.store.log_file import write_log
 from webapp.store.log_store import Entry, RoomRow
 
@@ -250,41 +249,29 @@ def test_a_folder_without_a_run_is_an_error(store: Path) -> None:
         qs.read_histories(store / "kv/1/node-logs")
 
 
-@pytest.mark.parametrize(("read", "word"), [(b"1", "ok"), (b"2", "violated")])
 @pytest.mark.parametrize(
-    "line",
+    ("content", "line"),
+    [(events(b'"\xe9"'), 4), (events(prefix=LOGGER) + NOT_FOUND, 5), (events().decode().encode("utf-16"), 1)],
+)
+def test_another_encoding_is_refused_with_its_line_and_the_fix(file: Path, content: bytes, line: int) -> None:
+    file.write_bytes(content)
+    result = run(file)
+    reason = "This isn’t text in UTF-8. Save the file with the encoding UTF-8."
+    assert (result.exit_code, result.stdout, result.stderr) == (2, "", f"quorumscope: {file}, line {line}: {reason}\n")
+    (problem,) = CheckHistories(content).run(lambda _: None).problems
+    assert (problem.line, problem.code) == (line, "not_utf8")
+
+
+@pytest.mark.parametrize(
+    "text",
     [
-        b"Caused by: " + NOT_FOUND,
-        "WARN jepsen.db - Datei ungültig".encode("latin-1"),
-        LOGGER + b':nemesis :info :start "' + NOT_FOUND + b'"',
-        NOT_FOUND + b" " + LOGGER + b"2 :invoke :read nil",
+        "0 :invoke :write 1\n0 :fail :write 1\n1 :invoke :read nil\n1 :fail :read nil\n",
+        "0 :invoke :cas [1 2]\n0 :fail :cas [1 2]\n1 :invoke :write 1\n1 :info :write 1\n",
+        '{"id": 1, "ops": [{"client": 0, "op": "refused", "value": 1, "version": 3, "start": 0, "end": 1}]}',
     ],
 )
-def test_a_log_may_have_other_encodings_outside_of_operations(file: Path, line: bytes, read: bytes, word: str) -> None:
-    file.write_bytes(line + b"\n" + events(read, LOGGER))
-    assert run(file).stdout.startswith(f"{file}: {word} (")
-
-
-def test_a_note_names_the_skipped_line_in_another_encoding(file: Path) -> None:
-    file.write_bytes(events(prefix=LOGGER) + NOT_FOUND)
-    assert "Skipped line 5, which isn’t in UTF-8" in run(file).stdout
-
-
-@pytest.mark.parametrize("prefix", [b"", LOGGER])
-def test_an_invalid_byte_anywhere_in_an_operation_is_an_error_with_its_line(file: Path, prefix: bytes) -> None:
-    *earlier, last = events(b'"a"', prefix).splitlines(keepends=True)
-    for place in range(len(prefix), len(last) - 1):
-        for rest in (last[place:], last[place + 1 :]):
-            file.write_bytes(b"".join(earlier) + last[:place] + b"\xff" + rest)
-            result = run(file)
-            assert (result.stdout, result.stderr) == ("", f"quorumscope: {file}, line 4: This isn’t text in UTF-8.\n")
-
-
-@pytest.mark.parametrize(
-    "content",
-    [events(b'"@"'), edn(*WRITE_1).replace(":value 1", ':value "@"').encode(), OK.replace("7", '"@"').encode()],
-)
-def test_the_page_gets_the_same_error_for_a_value_with_an_invalid_byte(content: bytes) -> None:
-    assert charts_of(content.decode())[0]
-    charts, problems = charts_of(text_of(content.replace(b"@", b"\xff")))
-    assert (charts, [problem.code for problem in problems]) == ([], ["not_utf8"])
+def test_a_history_in_which_nothing_succeeded_is_unknown(file: Path, text: str) -> None:
+    file.write_text(text)
+    result = run(file)
+    assert result.exit_code == 3
+    assert "No operation has ended with OK" in result.stdout

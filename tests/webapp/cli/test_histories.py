@@ -182,7 +182,7 @@ def test_drawings(drawing: str, word: str) -> None:
 
 
 def test_an_unclear_drawing_is_refused_and_the_next_one_is_read() -> None:
-    lines = b"# one\n|--Wx1--|  |--Q--|\n# two\n|--Wx--|\n# three\n|--Rx--|\n".splitlines(keepends=True)
+    lines = "# one\n|--Wx1--|  |--Q--|\n# two\n|--Wx--|\n# three\n|--Rx--|\n".splitlines(keepends=True)
     (third_line, third), (first_line, first), (second_line, second) = read_histories(lines, "it")
     assert (first_line, second_line, third_line) == (2, 4, 5)
     assert isinstance(first, HistoryError) and first.facts == {"field": "", "value": "|--Q--|"}
@@ -194,7 +194,7 @@ def test_json_on_several_lines() -> None:
     history = {"id": 1, "ops": [{"client": 0, "op": "w", "value": 1, "start": 0, "end": 1}]}
     for text in (json.dumps(history, indent=2), json.dumps([history], indent=2), json.dumps([history])):
         assert read("\n" + text).id == 1
-    found = read_histories(json.dumps([history] * 3).encode().splitlines(), "it")
+    found = read_histories(json.dumps([history] * 3).splitlines(), "it")
     assert [linearizable(history.operations).word for _, history in found] == ["ok"] * 3
 
 

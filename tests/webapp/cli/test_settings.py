@@ -185,6 +185,7 @@ def test_openid_needs_all_of_its_settings() -> None:
     ("variable", "expected"),
     [
         ("QUORUMSCOPE_ACOUNTS", "Did you mean QUORUMSCOPE_ACCOUNTS?"),
+        ("quorumscope_accounts", "Did you mean QUORUMSCOPE_ACCOUNTS?"),
         ("QUORUMSCOPE_HOST", "Did you mean HOST?"),
         ("QUORUMSCOPE_DATABASE_URL", "Did you mean DATABASE_URL?"),
         ("QUORUMSCOPE_SETTING", "Did you mean QUORUMSCOPE_SETTINGS?"),
@@ -227,6 +228,8 @@ QUORUMSCOPE_OIDC_CLIENT_ID=it's#1
 QUORUMSCOPE_LOG=json
 QUORUMSCOPE_METRICS=
 SOMETHING_ELSE=1
+PGHOST=db
+HTTPS_PROXY=proxy
 """
     settings = _from_file(tmp_path / "site.env", text, PORT="8002", QUORUMSCOPE_LOG="")
     assert settings == ServerSettings(
@@ -246,6 +249,37 @@ def test_a_line_that_systemd_and_docker_read_differently_is_refused(line: str, t
         _from_file(tmp_path / "site.env", f"HOST=::1\n{line}\n")
 
 
+@pytest.mark.parametrize(
+    ("name", "right"),
+    [
+        ("quorumscope_keep_classes", "QUORUMSCOPE_KEEP_CLASSES"),
+        ("KEEP_CLASSES", "QUORUMSCOPE_KEEP_CLASSES"),
+        ("keep_class", "QUORUMSCOPE_KEEP_CLASSES"),
+        ("QOURUMSCOPE_DATA", "QUORUMSCOPE_DATA"),
+        ("QUORUMSCOPE_PORT", "PORT"),
+        ("database_url", "DATABASE_URL"),
+    ],
+)
+def test_a_wrong_name_in_a_file_is_refused_with_the_right_one(name: str, right: str, tmp_path: Path) -> None:
+    with pytest.raises(SettingError, match=rf"line 1: There is no setting {name}\. Did you mean {right}\?"):
+        _from_file(tmp_path / "site.env", f"{name}=0\n")
+
+
+def test_a_tilde_in_a_path_is_the_home_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in ("HOME", "USERPROFILE"):
+        monkeypatch.setenv(name, str(tmp_path))
+    monkeypatch.chdir(tmp_path)
+    file = tmp_path / "site.env"
+    settings = _from_file(file, "QUORUMSCOPE_DATA=~/qs\nQUORUMSCOPE_LESSONS=~\nQUORUMSCOPE_PROTOCOLS=~/site.env")
+    assert (settings.data_dir, settings.lessons, settings.protocols) == (tmp_path / "qs", tmp_path, (file,))
+    with pytest.raises(SettingError, match="without variables"):
+        _from_file(file, "QUORUMSCOPE_DATA=$HOME/qs")
+    # A site that has its data in a folder named ~ must not start empty.
+    (tmp_path / "~" / "qs").mkdir(parents=True)
+    with pytest.raises(SettingError, match="it has the site's data"):
+        _from_file(file, "QUORUMSCOPE_DATA=~/qs")
+
+
 def test_a_settings_file_must_be_readable_unless_systemd_has_read_it(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -254,11 +288,11 @@ def test_a_settings_file_must_be_readable_unless_systemd_has_read_it(
     with pytest.raises(SettingError, match="Is a directory"):
         read_settings({"QUORUMSCOPE_SETTINGS": str(tmp_path)})
 
-    def refuse(_path: Path, **_options: str) -> str:
+    def refuse(_path: Path) -> bytes:
         raise PermissionError(errno.EACCES, "Permission denied")
 
     # Tests may run as root, who can read every file.
-    monkeypatch.setattr(Path, "read_text", refuse)
+    monkeypatch.setattr(Path, "read_bytes", refuse)
     with pytest.raises(SettingError, match=r"Permission denied\. Run the command as root\."):
         read_settings({})
     assert read_settings({"SYSTEMD_EXEC_PID": str(os.getpid()), "PORT": "1"}).port == 1

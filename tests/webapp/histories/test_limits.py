@@ -48,7 +48,7 @@ def peak_bytes(act: Callable[[], object]) -> int:
 @pytest.mark.parametrize("name", READING)
 def test_reading_takes_linear_time(name: str) -> None:
     def seconds(size: int) -> float:
-        lines = READING[name](size).encode().splitlines(keepends=True)
+        lines = READING[name](size).splitlines(keepends=True)
         return processor_s(lambda: list(read_histories(lines, "it")))
 
     # Quadratic time would be 400 times as long. A busy machine gets more tries.

@@ -81,7 +81,7 @@ def test_a_flood_cannot_push_out_a_hand_in_while_it_arrives(
 
 
 def test_reading_stops_just_above_the_largest_body(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(connections, "PACKET_BYTES_MAX", 2 * PIECE_BYTES)
+    monkeypatch.setattr(connections, "BODY_BYTES_MAX", 2 * PIECE_BYTES)
     exchange = TrackedExchange()
     exchange.start(TOO_LARGE)
     assert len(exchange.environ["wsgi.input"].read()) == 3 * PIECE_BYTES

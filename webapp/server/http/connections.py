@@ -30,6 +30,9 @@ from webapp.server.memory import Memory
 from webapp.server.monitoring import Metrics
 from webapp.server.transport.codec import PACKET_BYTES_MAX
 
+# No endpoint accepts a larger body.
+BODY_BYTES_MAX = 10_000_000
+
 # IP address and port of the client.
 Peer: TypeAlias = tuple[str, str]
 
@@ -233,8 +236,9 @@ def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
         # Hundreds of buffers that grow in turn would leave large gaps in memory.
         pieces = []
         size = 0
-        # No endpoint accepts more than this.
-        while not connection.is_closed and size <= PACKET_BYTES_MAX:
+        is_for_sockets = environ["PATH_INFO"].startswith(SOCKETS)
+        bytes_max = PACKET_BYTES_MAX if is_for_sockets else BODY_BYTES_MAX
+        while not connection.is_closed and size <= bytes_max:
             connection.reserve_for_upload(size)
             if not (piece := environ["wsgi.input"].read(PIECE_BYTES)):
                 break
@@ -243,7 +247,7 @@ def _read_body(environ: WSGIEnvironment, connection: TcpConnection) -> None:
             if len(piece) == PIECE_BYTES:
                 connection.yield_control()
         body = b"" if connection.is_closed else b"".join(pieces)
-        if environ["PATH_INFO"].startswith(SOCKETS):
+        if is_for_sockets:
             connection.reserve_for_message(body)
         else:
             connection.reserve_for_body(len(body))

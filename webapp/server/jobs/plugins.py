@@ -9,6 +9,7 @@ from types import ModuleType
 from typing import Any
 
 from engine.cluster import PROTOCOLS
+from webapp.text_files import NotUtf8, file_text
 
 # The code of each loaded file, by its path. Child processes get this, because the file may have changed by then.
 SOURCES: dict[str, str] = {}
@@ -25,7 +26,9 @@ def load_protocols(files: Iterable[Path]) -> list[str]:
     for file in unique_files:
         count_before_file = len(PROTOCOLS)
         try:
-            run_source(file, Path(file).read_text(encoding="utf-8-sig"))
+            run_source(file, file_text(Path(file)))
+        except NotUtf8 as error:
+            raise BadProtocol(f"{file}: {error}") from None
         except (Exception, SystemExit) as error:
             raise BadProtocol(f"{where(error) or file}: {type(error).__name__}: {error}") from error
         if len(PROTOCOLS) == count_before_file:

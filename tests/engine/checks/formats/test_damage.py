@@ -48,7 +48,7 @@ def test_the_command_and_python_refuse_or_warn(tmp_path: Path) -> None:
 
 def test_the_endpoints_job_refuses_or_warns_wherever_the_damage_is() -> None:
     for name, text in damaged(everywhere=True):
-        answer = CheckHistories(text).run(lambda _: None)
+        answer = CheckHistories(text.encode()).run(lambda _: None)
         verdicts = [chart.verdict for chart in answer.charts]
         assert answer.problems or all(verdict.word != "ok" or verdict.notes for verdict in verdicts), name
         assert answer.problems or verdicts

@@ -19,7 +19,7 @@ def test_columns_are_times_and_rows_are_clients() -> None:
 
 
 def test_a_title_begins_another_drawing() -> None:
-    text = b"|-Wx1-|\n# nothing\n # second\n|-Wx2-|\n#\n|-Wx3-|"
+    text = "|-Wx1-|\n# nothing\n # second\n|-Wx2-|\n#\n|-Wx3-|"
     drawings = [(line, history.id, len(history.operations)) for line, history in read_histories([text], "it")]
     assert drawings == [(1, "line 1", 1), (3, "second", 1), (5, "line 5", 1)]
 

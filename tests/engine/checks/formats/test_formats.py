@@ -19,7 +19,7 @@ ON_TWO_LINES = OURS.replace(", ", ",\n", 1)
         (f"\n{OURS}\n\n{OURS}\n", [2, 4], 1),
         (f"\n\n{ON_TWO_LINES}", [3], 1),
         (f"[\n{ON_TWO_LINES},\n\n{ON_TWO_LINES}, {OURS}]", [2, 5, 6], 1),
-        (f"\ufeff{OURS}\r\n{OURS}\r{OURS}", [1, 2, 3], 1),
+        (f"{OURS}\r\n{OURS}\r{OURS}", [1, 2, 3], 1),
         (EVENT, [1], "it"),
         (f" [{EVENT}]", [1], "it"),
         (EVENT.replace("1", '"ops"'), [1], "it"),
@@ -40,7 +40,7 @@ ON_TWO_LINES = OURS.replace(", ", ",\n", 1)
     ],
 )
 def test_each_format_is_recognized_and_takes_an_initial_value(text: str, lines: list[int], name: str | int) -> None:
-    histories = dict(read_histories(text.encode().splitlines(keepends=True), "it", initial=7))
+    histories = dict(read_histories(text.splitlines(keepends=True), "it", initial=7))
     assert list(histories) == lines
     for history in histories.values():
         initial, write = history.operations
@@ -65,7 +65,6 @@ def test_each_format_is_recognized_and_takes_an_initial_value(text: str, lines: 
         ("[[0 :invoke :write 1]\n [1 :ok :write 1]]", "2: not_invoked process=1"),
         ("[]", "1: no_operations"),
         ('{"id": 1, "ops": []}', "1: no_operations"),
-        (b"\na\n\xff\n", "3: not_utf8"),
         ('{"id": 1}', "1: missing ops"),
         ('["ops"]', "1: not_a_history"),
         ('[{"id": 1, "ops": [{"f": 1}]}]', "1: unknown_field ops[0].f"),
@@ -82,19 +81,19 @@ def test_each_format_is_recognized_and_takes_an_initial_value(text: str, lines: 
         ('{"ops": [3]}\n' + OURS.replace("]", ", 3]"), "1: not_an_object ops[0] (2 times)"),
     ],
 )
-def test_an_error_has_its_line(text: str | bytes, error: str) -> None:
+def test_an_error_has_its_line(text: str, error: str) -> None:
     assert error_in(text) == error
 
 
 def test_errors_come_last_and_differ_by_their_field() -> None:
-    lines = [b'{"ops": []}', b'{"id": 1}', OURS.encode()]
+    lines = ['{"ops": []}', '{"id": 1}', OURS]
     assert [line for line, _ in read_histories(lines, "it")] == [3, 1, 2]
 
 
 def test_lines_of_json_are_read_one_at_a_time() -> None:
-    lines = iter([OURS.encode(), b"unread"])
+    lines = iter([OURS, "unread"])
     next(read_histories(lines, "it"))
-    assert list(lines) == [b"unread"]
+    assert list(lines) == ["unread"]
 
 
 @pytest.mark.parametrize(
@@ -118,7 +117,7 @@ def test_a_typed_value(text: str, value: object) -> None:
 
 
 def test_one_history_in_an_array_makes_it_our_format() -> None:
-    results = read_histories([f"[{OURS}, {EVENT}]".encode()], "it")
+    results = read_histories([f"[{OURS}, {EVENT}]"], "it")
     assert [type(result) for _, result in results] == [History, HistoryError]
 
 

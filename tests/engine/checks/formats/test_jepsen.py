@@ -1,5 +1,6 @@
 """What Jepsen and Maelstrom leave in their store folder, and what a verdict on it says."""
 
+import io
 import json
 from pathlib import Path
 
@@ -37,7 +38,7 @@ def summary(text: str) -> tuple[str, Coverage, list[str]]:
 
 
 def refusal(text: str) -> str:
-    ((line, error),) = read_histories(text.encode().splitlines(keepends=True), "it")
+    ((line, error),) = read_histories(io.StringIO(text), "it")
     assert isinstance(error, HistoryError)
     return error_sentence("it", line, error).removeprefix("it, ")
 
@@ -174,7 +175,7 @@ def test_a_history_without_answers_is_unknown_everywhere(tmp_path: Path) -> None
     result = CliRunner().invoke(check, [str(tmp_path / "it")])
     assert (verdict.word, verdict.operations, result.exit_code) == ("unknown", 1, 3)
     assert result.stdout.endswith(f": unknown (1 operation checked, including 1 unanswered)\n  {verdict.sentence}\n")
-    assert summary(edn("0 invoke write 1", "0 fail write 1")) == ("ok", Coverage(1, 1, 0), ["all_failed"])
+    assert summary(edn("0 invoke write 1", "0 fail write 1")) == ("unknown", Coverage(1, 1, 0), [])
 
 
 def test_an_export_keeps_the_name_of_its_only_key() -> None:
@@ -198,7 +199,7 @@ def test_an_export_keeps_the_name_of_its_only_key() -> None:
 def test_a_whole_damaged_operation_is_never_skipped_silently(prefix: str, before: str, form: str) -> None:
     events = ["0 :invoke :write 1", "0 :ok :write 1", "2 :invoke :cas [3 4]", before]
     events += [form.format("invoke", "nil"), form.format("ok", 7)]
-    ((line, found),) = read_histories([f"{prefix}{event}\n".encode() for event in events], "it")
+    ((line, found),) = read_histories([f"{prefix}{event}\n" for event in events], "it")
     assert (line if isinstance(found, HistoryError) else found.notes[0].facts["line"]) == 5
 
 

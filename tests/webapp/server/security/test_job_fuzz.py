@@ -90,7 +90,7 @@ def embedded(maker: Maker) -> Job:
 def history(maker: Maker) -> Job:
     words = re.findall(r":?\w+|\W", maker.rng.choice(HISTORIES))
     words[maker.rng.randrange(len(words))] = maker.rng.choice(ODD_TEXTS)
-    return CheckHistories("".join(words))
+    return CheckHistories("".join(words).encode())
 
 
 def read_until_a_search_is_slow(line: object) -> None:
