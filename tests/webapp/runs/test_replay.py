@@ -158,7 +158,7 @@ def test_an_owner_is_refused_if_another_process_has_continued_the_log(site: Site
     [
         (["run", "nothing"], "neither a scenario"),
         (["run", "sleeping-node", "--until", "-1"], "--until"),
-        (["run", __file__], "line 1: not valid JSON"),
+        (["run", __file__], "line 1: not the header of a log"),
         (["export", "nobody"], "no database in the data directory"),
         (["nonsense"], "Unknown command"),
     ],
