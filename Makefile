@@ -38,7 +38,7 @@ WRITE_TYPES := $(BIN)/python -m tools.codegen --only-types
 LOCK := $(UV) pip compile --quiet --universal --python-version $(OLDEST_PYTHON) --generate-hashes \
   --no-header --no-annotate
 LOCK_PART := $(LOCK) --constraints requirements/test.txt
-BENCHMARKS := browser checker engine first_click first_run goal hall hints lab lab_start large_class large_rooms launches load long_runs running search strangers votes
+BENCHMARKS := browser checker engine first_click first_run goal hall hand_ins hints lab lab_start large_class large_rooms launches load long_runs running search strangers votes
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.
 unexport PYTHONDONTWRITEBYTECODE

@@ -156,3 +156,14 @@ def _throttle(process: psutil.Process, share: float, is_over: threading.Event) -
 
 def cores() -> str:
     return "server and crowd have a core each" if len(_CORES) > 1 else "server and crowd share their cores"
+
+
+def start_version(command: str, data: Path, **settings: str) -> Server:
+    """Start the server of any version's ``quorumscope`` on the server's core."""
+    # Each version creates its own tables.
+    (data / "rooms.sqlite3").touch()
+    # With this variable, even this checkout's server isn't forked from a preloaded one, so memory is comparable.
+    server = Server(data, PYTHONPATH="", **settings)
+    server.command = [command, "serve"]
+    with on_a_core():
+        return server.start()

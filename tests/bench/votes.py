@@ -25,7 +25,7 @@ from statistics import fmean, median
 from msgspec import Struct
 
 from tests.bench.crowd import Crowd, Line, NotAccepted, gathered
-from tests.bench.measuring import Spent, cores, on_a_core, spending, table, throttled
+from tests.bench.measuring import Spent, cores, spending, start_version, table, throttled
 from tests.support.classroom import new_class
 from tests.support.server import CONSOLE, Server
 from webapp.system import raise_file_limit
@@ -216,16 +216,6 @@ async def _vote(student: Line, number: int, choice: int) -> bool:
     return True
 
 
-def _start(command: str, data: Path) -> Server:
-    # Each version creates its own tables.
-    (data / DATABASE).touch()
-    # With this variable, even this checkout's server isn't forked from a preloaded one, so memory is comparable.
-    server = Server(data, PYTHONPATH="")
-    server.command = [command, "serve"]
-    with on_a_core():
-        return server.start()
-
-
 async def _together(rounds: Iterable[Awaitable[None]]) -> None:
     async def unless_closed(one_round: Awaitable[None]) -> None:
         # Without its teacher, a lecture has no more rounds.
@@ -265,7 +255,7 @@ def main() -> None:
         lectures = []
         for name, command in commands.items():
             data = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-            server = stack.enter_context(_start(command, data))
+            server = stack.enter_context(start_version(command, data))
             lectures.append(Lecture(name, server))
         asyncio.run(run(lectures, args))
 

@@ -1,6 +1,7 @@
 """Rooms without sockets, for tests that control the clock."""
 
 import contextlib
+import operator
 import random
 from pathlib import Path
 
@@ -27,6 +28,8 @@ class Site:
         create_database(folder)
         self.path = folder / "rooms.sqlite3"
         self.store = SqlLogStore(open_file(self.path))
+        # As on a server, commits don't wait for the disk.
+        self.store.database.defer_syncs(operator.call)
         self.wall_s = 0.0
         self.frames: list[Frame] = []
         self.rooms = Rooms(self.store, self.frames.append, lambda: self.wall_s)

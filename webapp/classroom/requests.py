@@ -4,7 +4,7 @@ from typing import Annotated
 
 from msgspec import Meta, Struct
 
-from webapp.classroom.model.commands import TOKEN_MAX, ClassCommand
+from webapp.classroom.model.commands import TOKEN_MAX, AnswerMessage, ClassCommand, RaiseHand, ShareView, Vote
 from webapp.classroom.people.permissions import Role
 from webapp.server.requests import SocketRequest, register_status
 
@@ -26,6 +26,11 @@ class InClass(SocketRequest, frozen=True):
     """Event `class`: send a command to the current class."""
 
     command: ClassCommand
+
+    @property
+    def needs_disk(self) -> bool:
+        # These come in floods during a lecture, and earn no points.
+        return not isinstance(self.command, Vote | RaiseHand | AnswerMessage | ShareView)
 
 
 class Entered(Struct, frozen=True):

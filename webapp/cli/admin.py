@@ -579,7 +579,7 @@ def _write(lines: Iterable[bytes], path: Path, force: bool) -> int:
             _protect(handle)
             _pack(lines, out)
             out.flush()
-            os.fsync(out.fileno())
+            system.sync_file(out.fileno())
         if not force:
             # Claim the name. Another program may have created the file while the backup was running.
             path.touch(0o600, exist_ok=False)

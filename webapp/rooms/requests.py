@@ -127,6 +127,10 @@ class Share(SocketRequest, frozen=True):
 
     at_us: Moment | None = None
 
+    @property
+    def needs_disk(self) -> bool:
+        return True
+
 
 class Copy(SocketRequest, frozen=True):
     """Event `copy`: create a room from another room or a recording, up to `at_us` or until now. You join it, paused."""

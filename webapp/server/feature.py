@@ -133,7 +133,11 @@ class Application(Flask):
             return page
         # The first request for a page has just read all static files.
         self.site.interrupts.yield_if_due()
-        return super().dispatch_request()
+        response = super().dispatch_request()
+        if request.method not in ("GET", "HEAD"):
+            # The answer is a receipt. That's also true if the request was repeated, and so has stored nothing itself.
+            self.site.disk.wait()
+        return response
 
     def process_response(self, response: Response) -> Response:
         response = super().process_response(response)

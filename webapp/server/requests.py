@@ -31,12 +31,15 @@ register_status(403, "cross_site")
 register_status(404, "unknown_node")
 register_status(429, "too_fast", "too_much", "too_much_stored", "class_stored_too_much", "too_many_rooms")
 register_status(500, "internal")
-register_status(503, "restart_needed")
+register_status(503, "restart_needed", "not_on_disk")
 register_status(503, "not_stored", "disk_full", "disk_low", "busy", "memory_full", "took_too_long", "too_much_memory")
 
 
 class SocketRequest(Struct, frozen=True, forbid_unknown_fields=True):
-    pass
+    @property
+    def needs_disk(self) -> bool:
+        """Whether the answer is a receipt, and so waits for the disk. Other changes follow within a second."""
+        return False
 
 
 class Error(Struct, frozen=True):

@@ -14,6 +14,7 @@ from msgspec import Struct
 from engine.model.outcomes import Refused
 from webapp import system
 from webapp.server import CONNECTION
+from webapp.server.disk import Disk
 from webapp.server.endpoints import Parts, parse_json, parse_query
 from webapp.server.jobs.pool import JobLimits, Pool
 from webapp.server.limits.garbage import Collector
@@ -26,6 +27,7 @@ from webapp.server.limits.usage import SERVER, Usage
 from webapp.server.memory import Memory
 from webapp.server.monitoring import SECRET, Health, Metrics, StoreMonitor, decorated, doctor_signer
 from webapp.server.policy import Policy
+from webapp.server.transport.backend import offload_of
 from webapp.server.transport.codec import PACKET_BYTES_MAX
 from webapp.server.transport.sockets import Connection, Sockets
 from webapp.settings import ServerSettings
@@ -94,13 +96,23 @@ class Site(Parts):
         # Only one thread at a time may use the database.
         self.lock = FairLock(usage)
         self._store_monitor = StoreMonitor(self.metrics)
+        self.disk = Disk(self.store.database, offload_of(async_mode), self.lock, self._store_monitor)
         self.secret = SqlClassStore(self.store).secret
         self.limits = Limits(settings)
         self.collector = Collector(lambda: self.memory.held)
         self.memory = Memory(settings.memory_mb, system.trim_heap, self.collector.collect_after_connections)
         self.metrics.gauge("memory_reserved_bytes", "Memory that's counted for visitors.", lambda: self.memory.held)
         self.sockets = Sockets(
-            app, async_mode, self.policy, connection, self.limits, usage, self.metrics, settings.worker, page_version
+            app,
+            async_mode,
+            self.policy,
+            connection,
+            self.limits,
+            usage,
+            self.metrics,
+            settings.worker,
+            page_version,
+            self.disk,
         )
         self.socketio = self.sockets.socketio
         self.processor = self.sockets.processor
@@ -129,6 +141,7 @@ class Site(Parts):
             partial(self.collector.check_forever, self.socketio.sleep),
             self.sockets.beat_forever,
             self.retention.sweep_forever,
+            partial(self.disk.sync_forever, self.socketio.sleep),
         ]
         self.closing = ExitStack()
         self.boot: dict[str, Any] = {}

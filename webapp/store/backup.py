@@ -8,7 +8,7 @@ The last line counts the rows. If it's missing, the file is incomplete.
 
 import base64
 from collections.abc import Iterable, Iterator
-from contextlib import closing
+from contextlib import closing, suppress
 from datetime import UTC, datetime
 from itertools import islice
 from typing import Any
@@ -18,6 +18,7 @@ from msgspec import Struct
 from sqlalchemy import Connection, LargeBinary, Table, bindparam, delete, insert, select, update
 
 from webapp.store.database import BATCH, Database, read_in_batches
+from webapp.store.log_store import StoreFailed
 from webapp.store.schema import REVISION, TABLES, revision_of, upgrade
 from webapp.store.tables import BACKED_UP, SafeText, accounts, classes, rooms
 
@@ -55,7 +56,15 @@ class NotEmpty(Exception):
 
 def write_backup(database: Database, counts: dict[str, int] | None = None) -> Iterator[bytes]:
     """Yield the lines of a backup, and put the number of each table's rows into ``counts``. Raises StoreFailed."""
-    counts = {} if counts is None else counts
+    try:
+        yield from _backup_lines(database, {} if counts is None else counts)
+    finally:
+        # What others have deleted in the meantime had to stay in the files, because the backup needed it.
+        with suppress(StoreFailed):
+            database.erase_deleted()
+
+
+def _backup_lines(database: Database, counts: dict[str, int]) -> Iterator[bytes]:
     # Read the whole database in a single state, whatever others write in the meantime.
     begin = "BEGIN" if database.is_sqlite else "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
     with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction(begin) as connection:

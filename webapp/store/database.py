@@ -4,18 +4,21 @@ Each statement is its own transaction, except inside ``transaction``. So an appe
 """
 
 import logging
+import operator
 import sqlite3
 import ssl
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeAlias
 
-from sqlalchemy import URL, Column, Connection, Engine, Executable, Select, create_engine, event, make_url, text, tuple_
+from sqlalchemy import URL, Column, Connection, Engine, Executable, Select, create_engine, event, make_url, tuple_
 from sqlalchemy.exc import DBAPIError, InterfaceError, SQLAlchemyError
 from sqlalchemy.pool import StaticPool
 
 from webapp.store.log_store import DiskFull, StoreFailed
+from webapp.store.write_ahead_log import WriteAheadLog
 
 # If a database doesn't answer for this long, it counts as gone. It cancels slow statements itself before that.
 ANSWER_S = 10
@@ -30,15 +33,18 @@ BATCH = 500
 
 _PRAGMAS = (
     "journal_mode = WAL",
-    # Don't wait for the disk at each commit. A killed process loses nothing, but a power failure may undo the latest
-    # commits (docs/contribute/decisions.md).
-    "synchronous = NORMAL",
+    "synchronous = FULL",
+    # On macOS, a plain sync only reaches the drive's cache.
+    "fullfsync = ON",
     # Flush the log whenever it has this many pages (1 MB). Everyone waits for that, and a larger log takes longer.
     "wal_autocheckpoint = 250",
     "foreign_keys = ON",
     # Overwrite deleted data in the file.
     "secure_delete = ON",
 )
+
+# Calls a function that blocks, and returns its result. A server does that in another thread.
+Offload: TypeAlias = Callable[[Callable[[], Any]], Any]
 
 # StoreFailed reports what broke. The pool would log it again, at length.
 logging.getLogger("sqlalchemy.pool").setLevel(logging.CRITICAL + 1)
@@ -53,7 +59,12 @@ def sqlite_url(path: Path) -> URL:
 
 
 class Database:
-    """A database. The rooms' lock ensures that only one thread at a time uses it."""
+    """A database. The rooms' lock ensures that only one thread at a time uses it.
+
+    Attributes:
+        changes: Grows with each commit that has changed a row of an SQLite file.
+        has_deleted_data: Whether the last ``erase_deleted`` couldn't finish.
+    """
 
     def __init__(self, url: URL | str, *, long_timeouts: bool = False, read_only: bool = False) -> None:
         """Prepare the database, but don't connect yet. Raises StoreFailed if the URL is invalid.
@@ -73,6 +84,10 @@ class Database:
         self._closed = False
         self._file = Path(self.url.database).absolute() if self.is_sqlite and self.url.database else None
         self._opened_inode: int | None = None
+        self._log = WriteAheadLog(self._file) if self._file else None
+        self._offload: Offload = operator.call
+        self.changes = 0
+        self.has_deleted_data = False
 
     @contextmanager
     def connect(self) -> Iterator[Connection]:
@@ -80,13 +95,23 @@ class Database:
 
         You can catch an IntegrityError inside.
         """
+        with self._reporting_errors(), self.engine.connect() as connection:
+            self._check_file()
+            driver = connection.connection.dbapi_connection
+            try:
+                yield connection
+            finally:
+                is_open = not (self._closed or connection.invalidated)
+                if is_open and isinstance(driver, sqlite3.Connection) and not driver.in_transaction:
+                    self.changes = driver.total_changes
+
+    @contextmanager
+    def _reporting_errors(self) -> Iterator[None]:
         if self._closed:
             # SQLAlchemy would open it again.
             raise StoreFailed("the database has been closed")
         try:
-            with self.engine.connect() as connection:
-                self._check_file()
-                yield connection
+            yield
         except DBAPIError as error:
             raise _failure(error) from error
         except SQLAlchemyError as error:
@@ -138,10 +163,37 @@ class Database:
         with self.connect() as connection:
             return connection.execute(statement).rowcount
 
+    def defer_syncs(self, offload: Offload) -> None:
+        """From now on, commits don't wait for the disk. They only survive a power failure after a ``sync``."""
+        self._offload = offload
+        if self._log:
+            with self.connect() as connection:
+                connection.exec_driver_sql("PRAGMA synchronous = NORMAL")
+
+    def sync(self) -> None:
+        """Put all commits so far on the disk. This needs no lock. Raises StoreFailed."""
+        try:
+            self._with_log(WriteAheadLog.sync)
+        except StoreFailed as failed:
+            raise StoreFailed(str(failed), "not_on_disk") from failed
+
+    def prepare_to_erase(self) -> None:
+        """Do the slow part of ``erase_deleted``. This needs no lock. Raises StoreFailed."""
+        self._with_log(WriteAheadLog.copy_into_database)
+
     def erase_deleted(self) -> None:
-        """Empty SQLite's write-ahead log, because it still has the deleted data."""
-        if self.is_sqlite:
-            self.fetch_all(text("PRAGMA wal_checkpoint(TRUNCATE)"))
+        """Empty SQLite's write-ahead log, because it still has the deleted data. This doesn't wait for a backup."""
+        if self._log:
+            self.has_deleted_data = True
+            if self._with_log(WriteAheadLog.empty):
+                self.has_deleted_data = False
+
+    def _with_log[T](self, work: Callable[[WriteAheadLog], T]) -> T | None:
+        if self._log is None:
+            return None
+        with self._reporting_errors():
+            self._check_file()
+            return self._offload(partial(work, self._log))
 
     def close(self) -> None:
         self._closed = True

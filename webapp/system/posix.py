@@ -88,6 +88,16 @@ def give_to_owner_of(folder: Path, descriptor: int) -> None:
             os.fchown(descriptor, status.st_uid, status.st_gid)
 
 
+def sync_file(descriptor: int) -> None:
+    """Wait until a file's content would survive a power failure. The file must be open for writing."""
+    if sys.platform == "darwin":
+        # There, fsync only reaches the drive's cache. Some file systems offer nothing better.
+        with suppress(OSError):
+            fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)
+            return
+    os.fsync(descriptor)
+
+
 def try_lock(descriptor: int) -> bool:
     """Lock a file until it's closed. Return False if another process has the lock. Anyone can still read the file.
 

@@ -105,6 +105,10 @@ def give_to_owner_of(folder: Path, descriptor: int) -> None:
     pass
 
 
+def sync_file(descriptor: int) -> None:
+    os.fsync(descriptor)
+
+
 def try_lock(descriptor: int) -> bool:
     # No one else can read a locked byte, so take one far beyond the end.
     os.lseek(descriptor, 2**30, os.SEEK_SET)

@@ -98,7 +98,7 @@ export async function whoCanReturn(role, id) {
 }
 
 /** The request is fine, but the server can't take it now. */
-export const TEMPORARY = new Set(["moved", "not_stored", "disk_full", "busy"]);
+export const TEMPORARY = new Set(["moved", "not_stored", "not_on_disk", "disk_full", "busy"]);
 /** The server has failed with this request, and may fail again. */
 const FAILED = new Set(["internal", "took_too_long"]);
 const FAILURES_MAX = 3;

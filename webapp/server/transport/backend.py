@@ -1,8 +1,10 @@
 """The interface to a library for green threads, and what all of them need."""
 
+import operator
 import socket
 from collections.abc import Callable
 from contextlib import AbstractContextManager
+from importlib import import_module
 from typing import Any, TypeAlias
 from wsgiref.types import WSGIApplication, WSGIEnvironment
 
@@ -11,6 +13,7 @@ from webapp import system
 from webapp.server import CONNECTION
 from webapp.server.limits.tcp import TcpConnection
 from webapp.server.transport.codec import PACKET_BYTES_MAX
+from webapp.store.database import Offload
 
 # A context manager that's entered with the client's address and socket while the connection is handled. Its
 # value belongs into the environment of each request, and into a ``LimitedReader``.
@@ -30,6 +33,13 @@ BUFFER_BYTES = 2_048
 
 class CannotServe(Exception):
     """The server can't start. The message says why in one line."""
+
+
+def offload_of(async_mode: str) -> Offload:
+    """Return the library's way to call a function in a real thread, while other tasks go on."""
+    if async_mode == "threading":
+        return operator.call
+    return import_module(f"webapp.server.transport.{async_mode}_backend").offload
 
 
 def listen(host: str, port: int, unread_s: int) -> socket.socket:

@@ -77,8 +77,13 @@ class _PopenWithThreads(subprocess.Popen[bytes]):
         )
 
 
-if not system.CAN_SELECT_FILES:
+if system.CAN_SELECT_FILES:
+    # Only the disk needs them: for a sync, and for emptying SQLite's log.
+    eventlet.tpool.set_num_threads(2)
+else:
     vars(subprocess)["Popen"] = _PopenWithThreads
+
+offload = eventlet.tpool.execute
 
 
 def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opened) -> Callable[[], None]:

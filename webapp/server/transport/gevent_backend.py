@@ -13,6 +13,7 @@ from typing import Any  # noqa: E402
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment  # noqa: E402
 
 import gevent.pywsgi  # noqa: E402
+import gevent.util  # noqa: E402
 from flask_socketio import SocketIO  # noqa: E402
 from wsproto import events  # noqa: E402
 from wsproto.connection import SERVER, Connection  # noqa: E402
@@ -22,6 +23,14 @@ from wsproto.utilities import LocalProtocolError, generate_accept_token  # noqa:
 from webapp.server import CONNECTION  # noqa: E402
 from webapp.server.limits.tcp import LimitedReader  # noqa: E402
 from webapp.server.transport.backend import BUFFER_BYTES, READ_BYTES, Opened, reserve  # noqa: E402
+
+
+def offload[T](work: Callable[[], T]) -> T:
+    # gevent would print each error.
+    result = gevent.get_hub().threadpool.apply(gevent.util.wrap_errors(Exception, work))
+    if isinstance(result, Exception):
+        raise result
+    return result
 
 
 def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opened) -> Callable[[], None]:

@@ -17,6 +17,7 @@ from engine.model.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import current_language
 from webapp.server import HAS_LEFT, SOCKETS
+from webapp.server.disk import Disk
 from webapp.server.installation import installation
 from webapp.server.limits.meter import Meter
 from webapp.server.limits.rates import Limits, network
@@ -95,6 +96,7 @@ class Sockets:
         metrics: Metrics,
         worker: str,
         page_version: Callable[[], str],
+        disk: Disk,
     ) -> None:
         self.connections: dict[str, Any] = {}
         self.requests: dict[str, type[SocketRequest]] = {}
@@ -107,6 +109,7 @@ class Sockets:
         self._metrics = metrics
         self._worker = worker
         self._page_version = page_version
+        self._disk = disk
         self.socketio = socketio = flask_socketio.SocketIO(
             app,
             async_mode=async_mode,
@@ -244,8 +247,12 @@ class Sockets:
             raise Refused("canceled")  # It has disconnected while it was waiting.
         handle = self._handlers[type(parsed)]
         if connection.realm is None:
-            return handle(connection, parsed)
-        return self._policy.answer(connection, event, parsed, handle)
+            answer = handle(connection, parsed)
+        else:
+            answer = self._policy.answer(connection, event, parsed, handle)
+        if parsed.needs_disk:
+            self._disk.wait()
+        return answer
 
 
 def _cause(event: str, parsed: Struct) -> str:
