@@ -23,6 +23,7 @@
  * @property {{ name: string, group: string, is_fixed: boolean, needs: string, in_panel: boolean, defaults: unknown[],
  *   choices?: string[], min?: number, max?: number, switch?: boolean }[]} settings as they're declared (engine/model/settings.py)
  * @property {{ min: number, max: number, default: number }} speed
+ * @property {{ rooms: number, recordings: number }} kept_days how long the server keeps them without a visitor. 0 is forever
  * @property {import("./wire.js").Frame} [first_frame] what a new room would begin with
  * @property {LessonPlan} [lesson]
  * @property {string} [class_id]

@@ -11,7 +11,6 @@ from tests.support.http_client import fetch
 from tests.support.next_version import NextVersion
 from tests.support.server import Server, StartServer
 from tests.support.stability import (
-    KEEP_ALL,
     MOODLE_SITE,
     MOODLE_TERM,
     TERM,
@@ -56,7 +55,7 @@ def test_with_a_new_engine_runs_have_a_note_and_a_room_continues_in_a_branch(
     tmp_path: Path, own_server: StartServer, open_page: Open
 ) -> None:
     create_database(tmp_path, TERM)
-    server = own_server(**KEEP_ALL, **NextVersion(tmp_path / "later").with_new_engine().settings)
+    server = own_server(**NextVersion(tmp_path / "later").with_new_engine().settings)
     for path in ("run#{packed}", "embed#run={packed}", "run/{recording}", "embed/{recording}"):
         open_page(server.address + path.format_map(TERM_SITE), ready=has_note).close()
 

@@ -25,7 +25,7 @@ from tests.support.clients import Client
 from tests.support.page import NODE
 from tests.support.server import UNLIMITED, Server
 from tests.support.services import free_port
-from tests.support.stability import KEEP_ALL, LEARNERS_SITE, LEARNERS_TERM, create_database, upgrade
+from tests.support.stability import LEARNERS_SITE, LEARNERS_TERM, create_database, upgrade
 
 pytestmark = [pytest.mark.server, pytest.mark.slow]
 
@@ -46,7 +46,7 @@ def test_the_browsers_keep_their_work(tmp_path: Path) -> None:
     port = free_port()
     public = {"PORT": str(port), "QUORUMSCOPE_SITE": f"http://127.0.0.1:{port}"}
     create_database(tmp_path, LEARNERS_TERM)
-    with Server(tmp_path, **public, **KEEP_ALL, **UNLIMITED) as server:
+    with Server(tmp_path, **public, **UNLIMITED) as server:
         subprocess.run(command, env=os.environ | {"TEST_SERVER": server.address}, timeout=600, check=True)
     assert "Traceback" not in server.errors, server.errors
 

@@ -19,7 +19,7 @@ import quorumscope.lab
 from engine.model.changes import OperationState
 from tests.support.classroom import Class, Person, call, new_class
 from tests.support.server import Server
-from tests.support.stability import KEEP_ALL, VERSION_2, VERSION_3, VERSION_4, create_database, lines, samples
+from tests.support.stability import VERSION_2, VERSION_3, VERSION_4, create_database, lines, samples
 from tools import reference
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.classroom.model.chapters import BUILT_IN
@@ -141,7 +141,7 @@ def test_a_database_keeps_its_room_and_its_points_and_a_chapter_file_opens(
 ) -> None:
     create_database(tmp_path, version)
     site, chapter = (json.loads((version / name).read_bytes()) for name in ("site.json", "chapter.json"))
-    with Server(tmp_path, **KEEP_ALL) as server:
+    with Server(tmp_path) as server:
         log = call(server, "GET", f"r/{site['room']}/log.jsonl").content
         assert results(*read_log(io.BytesIO(log), "log")) == lines(version / "results.txt")
         known = Class(server, site["class"], site["code"], site["token"])
@@ -157,7 +157,7 @@ def test_a_copied_class_keeps_its_late_work_its_code_and_its_replaced_links(tmp_
     """Its original was deleted. Ben and Dev were late, but Ben's work counts. His link and the teachers' are new."""
     create_database(tmp_path, VERSION_3)
     site = json.loads((VERSION_3 / "site.json").read_bytes())
-    with Server(tmp_path, **KEEP_ALL) as server, Person(server) as visitor:
+    with Server(tmp_path) as server, Person(server) as visitor:
         known = Class(server, site["class"], site["code"], site["token"])
         students = known.ask("GET", "results")["students"]
         assert {student["name"]: points_by_item(student["results"]) for student in students} == site["points"]
@@ -177,7 +177,7 @@ def test_a_lecture_keeps_its_votes_and_its_sent_run_and_an_assignment_its_openin
     """The teacher paged back so that Ben could vote, and sent a What if? without n3. Chapter 2 opens in 2100."""
     create_database(tmp_path, VERSION_4)
     site = json.loads((VERSION_4 / "site.json").read_bytes())
-    with Server(tmp_path, **KEEP_ALL) as server, Person(server) as visitor:
+    with Server(tmp_path) as server, Person(server) as visitor:
         known = Class(server, site["class"], site["code"], site["token"])
         assert known.call("GET", "results.csv").content == (VERSION_4 / "results.csv").read_bytes()
         (question,) = known.ask("GET", "lectures/1")["questions"]

@@ -38,9 +38,6 @@ LEARNERS_SITE = json.loads((LEARNERS_TERM / "site.json").read_bytes())
 
 ON_POSTGRESQL = pytest.param("backup on PostgreSQL", marks=pytest.mark.release("postgresql"))
 
-# Otherwise, a server would delete the samples once they're old enough.
-KEEP_ALL = {"QUORUMSCOPE_KEEP_ROOMS": "0", "QUORUMSCOPE_KEEP_RECORDINGS": "0", "QUORUMSCOPE_KEEP_CLASSES": "0"}
-
 
 def samples(pattern: str) -> list[Path]:
     """Return the matching files of all versions. A version leaves out those that would equal an earlier one's."""
@@ -64,7 +61,7 @@ def upgrade(sample: Path, way: str, folder: Path, **settings: str) -> Iterator[S
 
     The ``way`` is "database", "backup", "backup on PostgreSQL", or "new engine", which also keeps the database.
     """
-    settings |= KEEP_ALL | UNLIMITED
+    settings |= UNLIMITED
     if way == "new engine":
         settings |= NextVersion(folder / "later").with_new_engine().settings
     with ExitStack() as running:

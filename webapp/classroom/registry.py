@@ -194,6 +194,7 @@ class Classes:
             row = store.class_by_code(typed) if len(typed) == admission.CODE_LENGTH else None
         if row is None:
             raise Refused("unknown_code", "code")
+        self.visit(row.id)
         return row.id
 
     def access(self, token: str) -> Access:
@@ -264,6 +265,14 @@ class Classes:
         if row is None or row.is_deleted:
             raise Refused("unknown_class", "class")
         return row
+
+    def visit(self, class_id: str) -> None:
+        """Start a class's retention period again, because someone opens a part of it. Raises like ``row``."""
+        with self.storage() as store:
+            self.row(class_id)
+            # A class that's loaded is in use anyway.
+            if class_id not in self.loaded:
+                store.mark_used(class_id)
 
     def preload(self, class_id: str) -> Classroom:
         """Return the class in order to read it, however long its log is. Call this without the lock.
@@ -399,6 +408,7 @@ class Classes:
         for chapter_id in state.coursework.own_chapters:
             for item in state.coursework.known_items[chapter_id].values():
                 if isinstance(item, LessonItem) and item.name == slug and item.files:
+                    self.visit(class_id)
                     return self._own_lessons.get(slug, item.files, self.pictures(class_id))
         return None
 

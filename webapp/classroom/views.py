@@ -3,7 +3,7 @@
 Pages don't check access, because only scripts have the access token. Requests need it (``Authorization: Bearer``).
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
 from functools import partial
 from io import BytesIO
@@ -236,29 +236,32 @@ def _set_up(site: Site) -> None:
 def retention_rules(settings: ServerSettings, classes: Classes) -> list[RetentionRule]:
     """Return the rules for deleting classes."""
 
-    def delete(class_ids: list[str]) -> int:
-        with classes.storage() as store:
-            expired = [class_id for class_id in class_ids if class_id not in classes.loaded]
+    def rule(name: str, days: int, unused: Callable[[int, list[str] | None], list[str]]) -> RetentionRule:
+        def find(before_ms: int) -> list[str]:
+            with classes.storage():
+                return unused(before_ms, None)
+
+        def delete(before_ms: int, class_ids: list[str]) -> int:
+            with classes.storage() as store:
+                # Someone may have opened a class in the meantime, here or in another process.
+                expired = [class_id for class_id in unused(before_ms, class_ids) if class_id not in classes.loaded]
+                for class_id in expired:
+                    store.mark_deleted(class_id)
             for class_id in expired:
-                store.mark_deleted(class_id)
-        for class_id in expired:
-            classes.store.delete_class(class_id, classes.step)
-        return len(expired)
+                classes.store.delete_class(class_id, classes.step)
+            return len(expired)
 
-    def unused(before_ms: int, without: Iterable[str] = ()) -> list[str]:
-        with classes.storage() as store:
-            return store.unused_classes(before_ms, without)
+        # Deleting a class takes long, so it only holds the lock for each of its steps.
+        return RetentionRule(name, days, find, delete, 1, nullcontext())
 
-    # Deleting a class takes long, so it only holds the lock for each of its steps.
     days = settings.keep_classes_days
-    no_lock = nullcontext()
+    unused = classes.store.unused_classes
     signs_of_use = [snake_case(event.__name__) for event in (MemberJoined, ChapterSaved, Assigned, PlatformConnected)]
-    empty = partial(unused, without=signs_of_use)
     return [
-        RetentionRule("classes", days, unused, delete, 1, no_lock),
-        RetentionRule("empty_classes", min(days, KEEP_EMPTY_DAYS), empty, delete, 1, no_lock),
+        rule("classes", days, unused),
+        rule("empty_classes", min(days, KEEP_EMPTY_DAYS), partial(unused, without=signs_of_use)),
         # No class was last used in 1970, so these are only the interrupted deletions, even if classes stay forever.
-        RetentionRule("half_deleted_classes", 1, lambda _: unused(0), delete, 1, no_lock),
+        rule("half_deleted_classes", 1, lambda _, among: unused(0, among)),
     ]
 
 
@@ -303,7 +306,7 @@ def allowed(class_id: str, action: str) -> Access:
 
 def class_page(name: str, class_id: str, boot: Mapping[str, Any] = {}, **values: Any) -> str:
     """Render a page of a class. Raises Refused("unknown_class")."""
-    site()[Classes].row(class_id)
+    site()[Classes].visit(class_id)
     return page(name, {**boot, "class_id": class_id, "limits": LIMITS}, class_id=class_id, **values)
 
 
@@ -469,6 +472,8 @@ def create() -> JsonResponse[answers.CreatedClass]:
 def create_class(title: str, source_id: str | None, account: AccountRow | None) -> answers.CreatedClass:
     """Create a class for someone who is known to teach, perhaps with another one's chapters. Raises Refused."""
     classes = site()[Classes]
+    if source_id:
+        classes.visit(source_id)
     aliases = classes.preload(source_id).state.platform.inherited_by_copy(source_id) if source_id else []
     row, token = classes.create(title, site().settings.worker, classes.chapter_files(source_id) if source_id else ())
     code = row.code or ""

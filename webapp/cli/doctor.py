@@ -121,6 +121,7 @@ def _findings() -> Iterator[Finding]:
         yield problem(f"Nothing else can be checked, because a setting is invalid. {error}")
         return
     yield from check_settings(settings)
+    yield from check_retention(settings)
     yield check_creators(settings)
     yield check_lab()
     yield from check_system()
@@ -154,6 +155,16 @@ def check_settings(settings: ServerSettings) -> Iterator[Finding]:
         yield ok("The server answers for every name that its proxy passes on. Set QUORUMSCOPE_SITE to choose one.")
     elif settings.is_shared:
         yield ok("The server answers for IP addresses and this computer's names. For another, set QUORUMSCOPE_SITE.")
+
+
+def check_retention(settings: ServerSettings) -> Iterator[Finding]:
+    """Remind the operator of a public site that nothing expires."""
+    periods = settings.keep_rooms_days, settings.keep_recordings_days, settings.keep_classes_days
+    if settings.has_proxy and not any(periods):
+        yield note(
+            "Nothing expires, so the database keeps growing, and students' data stays. To delete what no one opens, set"
+            " QUORUMSCOPE_KEEP_ROOMS, QUORUMSCOPE_KEEP_RECORDINGS, and QUORUMSCOPE_KEEP_CLASSES to a number of days."
+        )
 
 
 def _contradictions(settings: ServerSettings) -> Iterator[Finding]:

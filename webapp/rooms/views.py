@@ -72,6 +72,7 @@ def _set_up(site: Site) -> None:
     site.metrics.gauge("rooms_loaded", "Rooms in memory.", lambda: len(rooms.loaded))
     site.retention.rules += retention_rules(settings, site.store, rooms)
     site.boot["speed"] = {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT}
+    site.boot["kept_days"] = {"rooms": settings.keep_rooms_days, "recordings": settings.keep_recordings_days}
     site.public_pages += ["sandbox", "console"]
     site.unlinked_pages += ["run", *(f"scenario/{name}" for name in SCENARIOS)]
 
@@ -79,17 +80,20 @@ def _set_up(site: Site) -> None:
 def retention_rules(settings: ServerSettings, logs: SqlLogStore, rooms: Rooms) -> list[RetentionRule]:
     """Return the rules for deleting rooms and recordings."""
 
-    def delete(room_ids: list[str]) -> int:
-        # Someone may have opened the room in the meantime, here or in another process.
-        unused = [room for room in room_ids if not rooms.is_loaded(room) and logs.owner_of(room) is None]
-        logs.delete_rooms(unused)
-        return len(unused)
+    def rule(name: str, days: int, *, is_recording: bool) -> RetentionRule:
+        unused = partial(logs.unused, is_recording=is_recording)
 
-    sandboxes = partial(logs.unused, is_recording=False)
-    recordings = partial(logs.unused, is_recording=True)
+        def delete(before_ms: int, room_ids: list[str]) -> int:
+            # Someone may have opened a room in the meantime, here or in another process.
+            expired = [room for room in unused(before_ms, room_ids) if not rooms.is_loaded(room)]
+            logs.delete_rooms(expired)
+            return len(expired)
+
+        return RetentionRule(name, days, unused, delete, ROOMS_AT_ONCE, rooms.lock)
+
     return [
-        RetentionRule("rooms", settings.keep_rooms_days, sandboxes, delete, ROOMS_AT_ONCE, rooms.lock),
-        RetentionRule("recordings", settings.keep_recordings_days, recordings, delete, ROOMS_AT_ONCE, rooms.lock),
+        rule("rooms", settings.keep_rooms_days, is_recording=False),
+        rule("recordings", settings.keep_recordings_days, is_recording=True),
     ]
 
 

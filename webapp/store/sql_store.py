@@ -17,7 +17,7 @@ from msgspec import Struct, structs, to_builtins
 from sqlalchemy import Connection, bindparam, case, cast, delete, func, insert, inspect, or_, select, update
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.schema import Column, MetaData, Table
-from sqlalchemy.sql import ColumnElement, Insert, Select
+from sqlalchemy.sql import ColumnElement, FromClause, Insert, Select
 from sqlalchemy.types import BigInteger
 
 from engine.model.units import Us
@@ -35,6 +35,7 @@ from webapp.store.log_store import (
     RoomRow,
     SeqTaken,
     Step,
+    StoreFailed,
 )
 from webapp.store.pictures import add_pictures, drop_pictures, picture_bytes, picture_digests
 from webapp.store.rows import struct_of
@@ -52,6 +53,8 @@ from webapp.store.tables import (
 # How often a process marks its rooms and classes as used. If an owner hasn't done that for a day, it no longer exists.
 _USED_EVERY_MS = 3_600_000
 _OWNER_GONE_MS = 24 * _USED_EVERY_MS
+# Opening something marks it as used, too, unless that has happened less than this long ago.
+_OPENED_EVERY_MS = 60_000
 
 # Deleting this many rooms with this many entries each takes a few milliseconds.
 _ROOMS_AT_ONCE = 25
@@ -112,7 +115,7 @@ def _batch_length(class_id: str, after: int, count: int) -> ColumnElement[int]:
 
 
 # These run often, so SQLAlchemy prepares them only once.
-_ROOM_BY_ID = _ROOM.where(rooms.c.id == bindparam("id_", type_=SafeText))
+_ROOM_BY_ID = _ROOM.add_columns(rooms.c.used_ms).where(rooms.c.id == bindparam("id_", type_=SafeText))
 _APPEND = _append_statement(rooms, log.c.room, Entry.__struct_fields__)
 _APPEND_TO_CLASS = _append_statement(classes, class_log.c["class"], ClassEntry.__struct_fields__)
 _CLOCK = bindparam("clock_us_", type_=BigInteger)
@@ -163,6 +166,13 @@ class SqlOwnership:
             lost -= set(self.database.fetch_column(still_owned))
         return lost
 
+    def mark_used(self, name: str) -> None:
+        """Start the retention period again. If that fails, for example on a full disk, it can still be opened."""
+        now_ms = self.now_ms()
+        is_due = (self.table.c.id == name) & (self.table.c.used_ms < now_ms - _OPENED_EVERY_MS)
+        with suppress(StoreFailed):
+            self.database.execute(update(self.table).where(is_due).values(used_ms=now_ms))
+
     def owner_of(self, name: str) -> str | None:
         return self.database.fetch_value(select(self.table.c.owner).where(self.table.c.id == name))
 
@@ -199,9 +209,14 @@ class SqlLogStore(SqlOwnership):
             _drop_rooms(connection, [room_id])
 
     def room(self, room_id: str) -> RoomRow | None:
+        """Return a room or a recording. Every way to open one needs this, so it counts as use."""
         with self.database.connect() as connection:
             row = connection.execute(_ROOM_BY_ID, {"id_": room_id}).first()
-        return _room_of(row) if row else None
+        if row is None:
+            return None
+        if row.used_ms < self.now_ms() - _OPENED_EVERY_MS:
+            self.mark_used(room_id)
+        return _room_of(row)
 
     def branch_tree(self, root: str) -> list[tuple[RoomRow, int]]:
         of_tree = _ROOM.add_columns(_ENTRY_COUNT).where(rooms.c.root == root).order_by(rooms.c.created_ns, rooms.c.id)
@@ -278,18 +293,20 @@ class SqlLogStore(SqlOwnership):
             if len(entries) < _REWRITES_AT_ONCE:
                 return
 
-    def unused(self, before_ms: int, *, is_recording: bool) -> list[str]:
-        """Return the unused rooms, or recordings, that belong to no class.
+    def unused(self, before_ms: int, among: Sequence[str] | None = None, *, is_recording: bool) -> list[str]:
+        """Return the unused rooms, or recordings, that belong to no class: all of them, or those ``among`` these.
 
-        A room is in use if someone has used it or one of its branches since ``before_ms``, or if a process has loaded
-        it.
+        A whole branch tree is in use if one of its rooms was opened since ``before_ms``, or is loaded by a process.
         """
-        tree = select(rooms.c.id, rooms.c.parent)
-        used = tree.where(_in_use(before_ms, self.now_ms())).cte("used", recursive=True)
-        used = used.union(tree.where(rooms.c.id == used.c.parent))
-        unused = select(rooms.c.id).where(
-            rooms.c.class_id.is_(None), rooms.c.is_recording == int(is_recording), rooms.c.id.not_in(select(used.c.id))
+        relatives = rooms.alias()
+        used_relatives = select(relatives.c.id).where(
+            relatives.c.root == rooms.c.root, _in_use(relatives, before_ms, self.now_ms())
         )
+        unused = select(rooms.c.id).where(
+            rooms.c.class_id.is_(None), rooms.c.is_recording == int(is_recording), ~used_relatives.exists()
+        )
+        if among is not None:
+            unused = unused.where(rooms.c.id.in_(among))
         return self.database.fetch_column(unused.order_by(rooms.c.created_ns, rooms.c.id))
 
     def check(self) -> None:
@@ -433,21 +450,26 @@ class SqlClassStore(SqlOwnership):
         events = select(class_log.c.event).where(class_log.c["class"] == class_id, is_of_type(event_type))
         return self.database.fetch_value(events.order_by(class_log.c.seq.desc()).limit(1))
 
-    def unused_classes(self, before_ms: int, without: Iterable[str] = ()) -> list[str]:
+    def unused_classes(
+        self, before_ms: int, among: Sequence[str] | None = None, *, without: Iterable[str] = ()
+    ) -> list[str]:
         """Return the classes that haven't been used since then and that no process has loaded.
 
         Args:
+            among: Only look at these classes.
             without: Only classes whose log has no event of these types.
         """
         now_ms = self.now_ms()
         keeps_class = or_(class_log.c.wall_ms >= before_ms, *map(is_of_type, without))
         keeping_events = select(class_log.c.seq).where(class_log.c["class"] == classes.c.id, keeps_class)
-        used_rooms = select(rooms.c.id).where(rooms.c.class_id == classes.c.id, _in_use(before_ms, now_ms))
+        used_rooms = select(rooms.c.id).where(rooms.c.class_id == classes.c.id, _in_use(rooms, before_ms, now_ms))
         is_idle = (classes.c.used_ms < before_ms) & ~_has_owner(classes, now_ms)
         is_half_deleted = classes.c.code.startswith(DELETED)
         unused = select(classes.c.id).where(
             is_half_deleted | (is_idle & ~keeping_events.exists() & ~used_rooms.exists())
         )
+        if among is not None:
+            unused = unused.where(classes.c.id.in_(among))
         return self.database.fetch_column(unused.order_by(classes.c.created_ns, classes.c.id))
 
     def mark_deleted(self, class_id: str) -> None:
@@ -558,12 +580,12 @@ def _room_of(row: Any) -> RoomRow:
     return structs.replace(room, clock_us=max(room.clock_us, row.last_us or 0))
 
 
-def _in_use(before_ms: int, now_ms: int) -> ColumnElement[bool]:
+def _in_use(table: FromClause, before_ms: int, now_ms: int) -> ColumnElement[bool]:
     """Select rooms that were used since ``before_ms``, or that a running process has loaded."""
-    return (rooms.c.used_ms >= before_ms) | _has_owner(rooms, now_ms)
+    return (table.c.used_ms >= before_ms) | _has_owner(table, now_ms)
 
 
-def _has_owner(table: Table, now_ms: int) -> ColumnElement[bool]:
+def _has_owner(table: FromClause, now_ms: int) -> ColumnElement[bool]:
     return table.c.owner.is_not(None) & (table.c.used_ms >= now_ms - _OWNER_GONE_MS)
 
 

@@ -234,8 +234,7 @@ export class ClassDialogs {
         ${deleted.length ? html`<ul class="people section">${deleted}</ul>` : nothing}
         ${boot.has_lti ? html`<p class="section">${platform}</p>` : nothing}
         ${boot.has_lti && summary.platform ? this.termButton(t("connect.change")) : nothing}
-        <p class="section soft">${t("class.kept", {}, summary.kept_days)}</p>
-        <p class="row">${button(`${t("class.next_term")}…`, () => this.nextTerm())}
+        <p class="section row">${button(`${t("class.next_term")}…`, () => this.nextTerm())}
           ${button(t("class.export"), () => requests.save("export", fileName(summary.title, "class.json")))}
           ${button(`${t("class.delete")}…`, remove, "danger")}</p>`,
     );

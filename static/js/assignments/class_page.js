@@ -14,6 +14,7 @@ import { resultText } from "../learner/hand_in.js";
 import { assignForWeek, day, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
 import { byId, setText } from "../lib/dom.js";
 import { checkNetwork, whyUnreachable } from "../lib/links.js";
+import { keptUntil } from "../lib/retention.js";
 import { classesAs, syncCookies } from "../lib/sign_ins.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -100,6 +101,7 @@ class ClassPage {
   draw() {
     const { summary, students, dialogs } = this;
     const { title, chapters } = summary;
+    const kept = keptUntil("class.kept", summary.kept_days, summary.now_ms);
     document.title = `${title} · ${t("app.name")}`;
     show(
       html`<div class="class-top">
@@ -121,7 +123,8 @@ class ClassPage {
             ${this.studentRows()}
           </tbody></table></div>
           ${students.length + this.removed.length ? this.footer() : nothing}
-        </section>`,
+        </section>
+        ${kept ? html`<p class="soft">${kept}</p>` : nothing}`,
       byId("class"),
     );
     dialogs.dialog.draw();

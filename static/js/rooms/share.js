@@ -9,7 +9,9 @@ import { byId, download, setText, toast } from "../lib/dom.js";
 import { engine, fetchFrom } from "../lib/http.js";
 import { checkNetwork, copy, sharedUrlOf, warnBelow } from "../lib/links.js";
 import { recordingUrl } from "../lib/recording_url.js";
+import { keptUntil } from "../lib/retention.js";
 import { milliseconds, t } from "../lib/words.js";
+import { date_ms } from "../model/playhead.js";
 import { FIRST_KEY } from "../model/scene.js";
 import { ImageDownloads } from "./image_downloads.js";
 
@@ -74,11 +76,20 @@ export class Share {
       byId("share-run-hint", HTMLElement),
       t(engine && shared?.run ? "local.too_long" : hint, { ms: milliseconds(this.at_us) }),
     );
+    this.showRetention();
     setText(byId("share-digest", HTMLElement), shared?.digest ?? "…");
     field("share-run").value = shared ? recordingUrl(shared, ["replay", ...keyQuery].join("&")) : "";
     const options = shared && playerOptions(shared, this.isRunning);
     field("share-embed").value = shared && options ? embedCode(shared, options) : "";
     byId("share-starts-over").hidden = !options?.has("running");
+  }
+
+  /** Say how long the links work. A short recording is in its link, so it never expires. */
+  showRetention() {
+    const { kept_days, class_id } = this.app.boot;
+    const recording = class_id ? t("share.kept_with_class") : keptUntil("share.kept", kept_days.recordings, date_ms());
+    setText(byId("share-room-kept"), keptUntil("share.kept", kept_days.rooms, date_ms()));
+    setText(byId("share-run-kept"), this.shared?.run ? recording : "");
   }
 
   /** Open a copy of the run up to this moment. */

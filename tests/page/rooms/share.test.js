@@ -39,6 +39,20 @@ test("a link shows the same run up to the moment on screen, and doesn't change i
   assert.equal((await other.switchTo(`run${new URL(page.one("#share-run").value).hash}`)).scene.operations.length, 0);
 });
 
+test("if sandboxes expire, the live link says when, and a recording in a link never does", async () => {
+  const page = await written();
+  await share(page);
+  assert.equal(page.text("#share-room-kept"), "");
+  await page.press("#share-dialog [data-close]");
+
+  page.app.boot.kept_days = { rooms: 3 * 366, recordings: 10 };
+  await share(page);
+  const year = new Date(Date.now() + 3 * 366 * 86_400_000).getFullYear();
+  assert.match(page.text("#share-room-kept"), new RegExp(`deletes it on .*${year}`));
+  assert.equal(page.text("#share-run-kept"), "");
+  await page.press("#share-dialog [data-close]");
+});
+
 test("a copy has the same run in a new room", async () => {
   const page = await written();
   const { room } = page.app.joined;

@@ -135,5 +135,5 @@ def test_an_interrupted_deletion_is_finished_later(hall: Hall) -> None:
         hall.classes.delete(hall.id)
     retention = Retention(lambda _: None, hall.now_ms)
     retention.rules = retention_rules(ServerSettings(), hall.restart())
-    assert retention.sweep() == {"classes": 1}
+    assert retention.sweep() == {"half_deleted_classes": 1}
     assert [hall.site.count(table) for table in ("classes", "class_log", "rooms")] == [0, 0, 0]

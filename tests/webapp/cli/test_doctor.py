@@ -98,7 +98,8 @@ def proxy() -> Iterator[Proxy]:
 @pytest.fixture(scope="module")
 def server(tmp_path_factory: pytest.TempPathFactory, proxy: Proxy, built_lab: None) -> Iterator[Server]:
     site = f"http://127.0.0.1:{proxy.port}/quorumscope"
-    with Server(tmp_path_factory.mktemp("data"), QUORUMSCOPE_SITE=site, QUORUMSCOPE_PROXIES="1") as server:
+    settings = {"QUORUMSCOPE_SITE": site, "QUORUMSCOPE_PROXIES": "1", "QUORUMSCOPE_KEEP_ROOMS": "400"}
+    with Server(tmp_path_factory.mktemp("data"), **settings) as server:
         proxy.to_port = int(server.environment["PORT"])
         yield server
 
@@ -124,6 +125,11 @@ def doctor(server: Server) -> Callable[..., list[str]]:
 def test_a_healthy_site_has_no_problems(proxy: Proxy, doctor: Callable[..., list[str]], edit: Edit) -> None:
     proxy.edit = edit
     assert doctor() == []
+
+
+def test_a_public_site_is_reminded_that_nothing_expires(proxy: Proxy, doctor: Callable[..., list[str]]) -> None:
+    proxy.edit = appending
+    assert any(re.match("NOTE +Nothing expires", line) for line in doctor(QUORUMSCOPE_KEEP_ROOMS="0"))
 
 
 @pytest.mark.parametrize("folder", ["other", "lab/empty"])

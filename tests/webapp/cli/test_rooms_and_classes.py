@@ -147,8 +147,7 @@ def test_one_students_data_is_exported_and_deleted(stored: StoredSite, command: 
 
 
 def test_sweep_deletes_unused_rooms(stored: StoredSite, command: Command) -> None:
-    forever = {"QUORUMSCOPE_KEEP_ROOMS": "0", "QUORUMSCOPE_KEEP_RECORDINGS": "0"}
-    assert command("rooms", "sweep", **forever).exit_code == 2, "nothing expires"
+    assert command("rooms", "sweep").exit_code == 2, "nothing expires"
     assert "Deleted rooms and recordings: 0" in command("rooms", "sweep", QUORUMSCOPE_KEEP_ROOMS="11").output
     assert (
         "Rooms and recordings: 1. Permanently delete them?"

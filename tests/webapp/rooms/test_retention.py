@@ -2,20 +2,27 @@
 
 import logging
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 
 import pytest
+from sqlalchemy import update
 
 from engine.model.commands import Crash
 from engine.model.outcomes import Refused
 from tests.support.school import School
+from webapp.app import create_app
 from webapp.classroom import views as class_views
 from webapp.classroom.model.chapters import ClassChapter
 from webapp.classroom.people.admission import JoinRequest
+from webapp.classroom.registry import Classes
 from webapp.rooms.ownership import UNLOAD_AFTER_S
+from webapp.rooms.registry import Rooms
+from webapp.rooms.sharing import Sharing
 from webapp.rooms.views import ROOMS_AT_ONCE, retention_rules
 from webapp.server.limits.retention import DAY_MS, Retention
 from webapp.settings import ServerSettings
+from webapp.store import tables
 
 
 class House:
@@ -52,11 +59,7 @@ class House:
         return row.id
 
     def has(self, room: str) -> bool:
-        try:
-            self.site.rooms.row(room)
-        except Refused:
-            return False
-        return True
+        return any(info.row.id == room for info in self.site.store.all_rooms())
 
 
 @pytest.fixture
@@ -66,21 +69,47 @@ def house(tmp_path: Path) -> Iterator[House]:
     house.school.close()
 
 
-def test_by_default_unused_data_is_kept_for_months(house: House) -> None:
+def test_by_default_nothing_expires(house: House) -> None:
     room = house.site.rooms.open("five-masters", 1)
-    class_id = house.new_class("Anna")
-    house.pass_days(180)
+    house.site.sharing.store_recording("shared", *house.site.rooms.log(room))
+    house.new_class("Anna")
+    house.new_class()
+    house.pass_days(3 * 365)
     assert house.retention().sweep() == {}
-    house.pass_days(1)
-    assert house.retention(keep_rooms_days=0).sweep() == {}
-    assert house.retention().sweep() == {"rooms": 1}
-    assert not house.has(room)
-    house.pass_days(219)
-    assert house.retention().sweep() == {}
-    house.pass_days(1)
-    assert house.retention(keep_classes_days=0).sweep() == {}
-    assert house.retention().sweep() == {"classes": 1}
-    assert house.school.classes.store.class_row(class_id) is None
+    periods = {"keep_rooms_days": 1_000, "keep_recordings_days": 1_000, "keep_classes_days": 1_000}
+    assert house.retention(**periods).sweep() == {"rooms": 1, "recordings": 1, "classes": 2}
+
+
+@pytest.mark.parametrize(
+    "path",
+    ["r/{room}", "embed/{room}", "r/{room}/log.jsonl", "run/shared", "embed/shared", "teach/{class}", "class/{class}"],
+)
+def test_every_kind_of_opening_counts_as_use(tmp_path: Path, path: str) -> None:
+    periods = {"keep_rooms_days": 10, "keep_recordings_days": 10, "keep_classes_days": 10}
+    app, site = create_app(ServerSettings(data_dir=tmp_path, **periods), "threading")
+    with closing(site):
+        rooms, classes = site[Rooms], site[Classes]
+        ids = {"room": rooms.open("five-masters", 1), "class": classes.create("Quorums")[0].id}
+        Sharing(rooms, link_max=0).share_log(*rooms.log(ids["room"]), "shared")
+        classes.close()
+        rooms.owned.unload(rooms.owned)
+        for column in (tables.rooms.c.used_ms, tables.classes.c.used_ms, tables.class_log.c.wall_ms):
+            site.store.database.execute(update(column.table).values({column: column - 11 * DAY_MS}))
+
+        assert app.test_client().get(path.format_map(ids)).status_code == 200
+
+        opened = "rooms" if "{room}" in path else "classes" if "{class}" in path else "recordings"
+        assert site.retention.sweep().keys() == {"rooms", "recordings", "classes"} - {opened}
+
+
+def test_what_is_opened_during_a_sweep_stays(house: House) -> None:
+    *_, last = (house.site.rooms.open("five-masters", 1) for _ in range(ROOMS_AT_ONCE + 1))
+    house.pass_days(2)
+    house.site.store.database.execute(update(tables.rooms).where(tables.rooms.c.id == last).values(created_ns=2**62))
+    retention = house.retention(keep_rooms_days=1)
+    retention._sleep = lambda _: house.site.rooms.row(last)
+    assert retention.sweep() == {"rooms": ROOMS_AT_ONCE}
+    assert house.has(last)
 
 
 def test_a_class_without_students_or_its_own_chapters_is_deleted_after_a_month(house: House) -> None:
@@ -90,10 +119,9 @@ def test_a_class_without_students_or_its_own_chapters_is_deleted_after_a_month(h
     classes.save_chapter(classes.access(token), None, ClassChapter(1, "Week 3", ()))
     kept = {prepared.id, house.new_class("Anna")}
     house.pass_days(30)
-    assert house.retention().sweep() == {}
+    assert house.retention(keep_classes_days=400).sweep() == {}
     house.pass_days(1)
-    assert house.retention(keep_classes_days=0).sweep() == {}
-    assert house.retention().sweep() == {"empty_classes": 1}
+    assert house.retention(keep_classes_days=400).sweep() == {"empty_classes": 1}
     assert {row.id for row in classes.store.all_classes()} == kept
 
 
@@ -133,12 +161,13 @@ def test_many_rooms_are_deleted_in_small_batches(house: House) -> None:
     assert house.rests == 3, "it yields after each batch"
 
 
-def test_a_branch_in_use_keeps_its_origin(house: House) -> None:
+@pytest.mark.parametrize("opens_branch", [False, True])
+def test_a_sandbox_is_kept_with_all_its_branches(house: House, opens_branch: bool) -> None:
     room = house.site.rooms.open("five-masters", 1)
     house.site.rooms.submit(room, "t", Crash("n1"))
     branch = house.site.sharing.fork(room, "t", 0)
     house.pass_days(2)
-    house.site.rooms.peek(branch)
+    house.site.rooms.peek(branch if opens_branch else room)
     assert house.retention(keep_rooms_days=1).sweep() == {}
     house.pass_days(2)
     assert house.retention(keep_rooms_days=1).sweep() == {"rooms": 2}

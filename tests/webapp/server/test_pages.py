@@ -121,12 +121,12 @@ def test_the_privacy_page_fits_the_settings(tmp_path: Path) -> None:
         site.close()
         return shown
 
-    notice = text()
+    notice = text(keep_rooms_days=180, keep_classes_days=400)
     assert "after 180 days without a visitor" in notice
     assert "after 400 days without activity" in notice
     assert "account" not in notice
     assert "in front of this one" not in notice
-    notice = text(keep_classes_days=0, accounts="password", proxies=1, contact="office@school.example")
+    notice = text(accounts="password", proxies=1, contact="office@school.example")
     assert "A class stays until a teacher" in notice
     assert "a hash of its password" in notice
     assert "in front of this one" in notice

@@ -4,6 +4,7 @@ import logging
 import time
 from collections.abc import Callable
 from contextlib import AbstractContextManager
+from itertools import batched
 
 from msgspec import Struct
 
@@ -11,9 +12,7 @@ from engine.model.outcomes import Refused
 
 SWEEP_EVERY_S = 3_600.0
 
-# Everyone has to wait while a batch is deleted, so batches are small, with pauses between them. After this many
-# batches, the list of expired items is updated, so that it's never more than a second old.
-BATCHES = 15
+# Everyone has to wait while a batch is deleted, so batches are small, with pauses between them.
 BETWEEN_S = 0.05
 
 DAY_MS = 24 * 3_600 * 1_000
@@ -33,14 +32,14 @@ class RetentionRule(Struct, frozen=True):
         name: The plural for the log.
         days: How long unused items stay. 0 means forever.
         unused: Returns the IDs of the items that were last used before a time, in ms since 1970.
-        delete: Deletes a batch, except for items that are in use again. Returns how many it has deleted.
+        delete: Gets that time and a batch. Deletes the items that are still unused, and returns their number.
         lock: Guards both functions.
     """
 
     name: str
     days: int
     unused: Callable[[int], list[str]]
-    delete: Callable[[list[str]], int]
+    delete: Callable[[int, list[str]], int]
     batch_size: int
     lock: AbstractContextManager[object]
 
@@ -70,18 +69,13 @@ class Retention:
         return {name: count for name, count in counts.items() if count}
 
     def _apply(self, rule: RetentionRule) -> int:
-        """Delete a rule's expired items in rounds, until a round deletes nothing. Return their number."""
+        """Delete a rule's expired items, and return their number."""
         before_ms = self._clock_ms() - rule.days * DAY_MS
-        total = 0
-        while True:
+        with rule.lock:
+            expired = rule.unused(before_ms)
+        deleted = 0
+        for batch in batched(expired, rule.batch_size, strict=False):
             with rule.lock:
-                # Limit the list, so that it's still current when the last batch is deleted.
-                expired = rule.unused(before_ms)[: rule.batch_size * BATCHES]
-            deleted = 0
-            for start in range(0, len(expired), rule.batch_size):
-                with rule.lock:
-                    deleted += rule.delete(expired[start : start + rule.batch_size])
-                self._sleep(BETWEEN_S)
-            if deleted == 0:
-                return total
-            total += deleted
+                deleted += rule.delete(before_ms, list(batch))
+            self._sleep(BETWEEN_S)
+        return deleted

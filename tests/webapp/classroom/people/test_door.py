@@ -169,13 +169,13 @@ def test_a_class_with_nothing_in_it_is_deleted_after_a_few_weeks(hall: Hall) -> 
 
     def left_after(days: int) -> set[str]:
         retention = Retention(lambda _: None, lambda: wall_ms() + days * DAY_MS)
-        retention.rules = views.retention_rules(ServerSettings(), hall.classes)
+        retention.rules = views.retention_rules(ServerSettings(keep_classes_days=400), hall.classes)
         retention.sweep()
         return {row.id for row in hall.classes.store.all_classes()}
 
     assert left_after(views.KEEP_EMPTY_DAYS - 1) == {hall.id, empty, attended, assigned}
     assert left_after(views.KEEP_EMPTY_DAYS + 1) == {hall.id, attended, assigned}
-    assert left_after(ServerSettings().keep_classes_days + 1) == set()
+    assert left_after(401) == set()
 
 
 def test_an_id_is_unique_and_only_a_teacher_can_change_it(hall: Hall) -> None:
