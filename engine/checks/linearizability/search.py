@@ -61,8 +61,9 @@ _BITS_PER_STEP = 500
 # A proof is often among this many latest operations. Trying them first saves the long sweeps.
 _LIKELY_PROOF = 2
 
-# The writes that led to a configuration, as a linked list: the latest one's place, when it took effect, and the rest.
-_Trail: TypeAlias = "tuple[int, Us, _Trail] | None"
+# The writes that led to a configuration, as a linked list: where its last link begins in ``_Sweep._links``. Nested
+# tuples would be freed recursively, and those of a long history overflow the stack of a browser.
+_Trail: TypeAlias = int | None
 # A configuration is a state, and the pending operations that took effect, as bits: those that must happen, and those
 # that may. The first two lead to all choices of the third. An append that can be hidden is in both sets once it took
 # effect, and only in the first while it's hidden.
@@ -149,6 +150,8 @@ class _Sweep:
         # By place: the bit and the step of each pending read, and the bit of each pending write.
         self._reads: dict[int, tuple[int, Step]] = {}
         self._writes: dict[int, int] = {}
+        # Three items for each link of a trail: a write's place, when it took effect, and the trail before it.
+        self._links: list[Any] = []
         self._used_bits = 0
         self._hideable_bits = 0
         # During a response: how many configurations are in memory, and the steps and bytes that each one costs.
@@ -184,11 +187,11 @@ class _Sweep:
 
     def order(self) -> list[Operation]:
         """Return an order that explains the operations, after ``offending`` has found none."""
-        trail: Any = next(trail for choices in self._configurations.values() for trail in choices.values())
+        trail = next(trail for choices in self._configurations.values() for trail in choices.values())
         writes: list[tuple[Us, int]] = []
         placed_appends: set[int] = set()
-        while trail:
-            place, at_us, trail = trail
+        while trail is not None:
+            place, at_us, trail = self._links[trail : trail + 3]
             # An append that was hidden may have taken effect later after all.
             if place not in placed_appends:
                 writes.append((at_us, place))
@@ -342,13 +345,16 @@ class _Sweep:
 
     def _continued(self, trail: _Trail, place: int, new_bits: int, at_us: Us) -> _Trail:
         """Return a trail with one more write, after the appends among ``new_bits`` that it hides."""
-        earlier: Any = trail
         if hidden_bits := new_bits & self._hideable_bits:
             for append, bit in self._writes.items():
                 if bit & hidden_bits and append != place:
-                    self.budget.bytes_retained += _TRAIL_BYTES
-                    earlier = (append, at_us, earlier)
-        return place, at_us, earlier
+                    trail = self._linked(append, at_us, trail)
+        return self._linked(place, at_us, trail)
+
+    def _linked(self, place: int, at_us: Us, earlier: _Trail) -> _Trail:
+        self.budget.bytes_retained += _TRAIL_BYTES
+        self._links += (place, at_us, earlier)
+        return len(self._links) - 3
 
     def _reads_explained_by(self, state: State) -> int:
         """Return the bits of the pending reads that can take effect in a state."""
@@ -378,8 +384,6 @@ class _Sweep:
             choices[may] = trail
 
         self._stored_count += 1
-        if self.keeps_trails:
-            self.budget.bytes_retained += _TRAIL_BYTES
         self.budget.spend(_STEPS_TO_STORE * self._step_weight, self._stored_count * self._bytes_each)
         return True
 

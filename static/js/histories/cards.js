@@ -10,6 +10,7 @@ import { t } from "../lib/words.js";
 import { reads } from "../model/operations.js";
 import { VALUES } from "../model/values.js";
 import { NEW_WIDTH } from "./chart.js";
+import { isLong } from "./link.js";
 import { chipLabel, chipOf, labelOf, thumbnail } from "./timelines.js";
 
 const NUMBERS = ["0", "1", "2", "3", "4"];
@@ -136,7 +137,7 @@ export function tools(editor) {
 }
 
 /** Return sentences about a history that can't be edited. @param {Editor} editor */
-function about({ chart, selected, verdict, isAsking }) {
+function about({ chart, selected, verdict, isAsking, text }) {
   if (selected) {
     const { lane, source } = selected;
     return [t("history.source", { label: labelOf(chart, selected), client: chart.lanes[lane], source })];
@@ -147,7 +148,7 @@ function about({ chart, selected, verdict, isAsking }) {
   return [
     chart.omitted ? t(violated.length ? "history.excerpt_proof" : "history.excerpt", counts) : "",
     violated.length > 1 ? t("history.violated_keys", { keys: violated.join(", ") }) : "",
-    t("history.read_only"),
+    t(isLong(text) ? "history.not_to_scale" : "history.read_only"),
   ];
 }
 
