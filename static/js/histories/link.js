@@ -40,6 +40,7 @@ export async function readLink(fragment) {
   const fields = new URLSearchParams(fragment);
   const base64 = fields.get("gzip");
   const text = base64 ? await readFile(new File([fromBase64(base64)], "")) : fields.get("text");
+  if (text && isLong(text)) throw new RangeError("too long for a link");
   return {
     text,
     initial: fields.get("initial") ?? "",
