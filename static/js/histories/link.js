@@ -39,7 +39,7 @@ export async function writeLink({ text, initial, number, guessFirst }) {
 export async function readLink(fragment) {
   const fields = new URLSearchParams(fragment);
   const base64 = fields.get("gzip");
-  const text = base64 ? await readFile(new File([fromBase64(base64)], "")) : fields.get("text");
+  const text = base64 ? await readFile(new Blob([fromBase64(base64)])) : fields.get("text");
   if (text && isLong(text)) throw new RangeError("too long for a link");
   return {
     text,
@@ -59,9 +59,10 @@ export function checkSize(size) {
 
 /**
  * Return a file's text, also if it's compressed with gzip. Throw a FileError if it can't be used.
- * @param {File} file
+ * @param {Blob & { name?: string }} file a link's content has no name
  */
 export async function readFile(file) {
+  const { name = "" } = file;
   const chunks = [];
   let size = 0;
   try {
@@ -72,12 +73,12 @@ export async function readFile(file) {
       chunks.push(read.value);
     }
   } catch (error) {
-    throw error instanceof FileError ? error : new FileError(t("history.damaged", { name: file.name }));
+    throw error instanceof FileError ? error : new FileError(t("history.damaged", { name }));
   }
-  return readText(new File(chunks, file.name));
+  return readText(new File(chunks, name));
 }
 
-/** @param {File} file */
+/** @param {Blob} file */
 async function unpacked(file) {
   const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
   const isGzip = first === 0x1f && second === 0x8b;

@@ -257,13 +257,15 @@ export class Staleness {
   /** Measure how fresh the cluster's reads have been. */
   async measure() {
     const { run, timeline, playhead } = this.app;
-    this.isMeasuring = true;
     this.lastMeasurement = {
       room: run.room,
       turns: timeline.turns.length,
       at_us: playhead.present(),
       wall_ms: playhead.wall_ms(),
     };
+    // A sandbox that no one has changed has no room yet.
+    if (!run.room) return this.showMeasured([]);
+    this.isMeasuring = true;
     // This request needs only the measurements, so keep the model's part minimal.
     const query = new URLSearchParams({ n: "1", r: "1", w: "1", trials: "1", room: run.room });
     try {
