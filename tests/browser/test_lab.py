@@ -99,10 +99,10 @@ def test_nothing_loses_the_code(server: Server, open_page: Open, tmp_path: Path)
     other.close()
 
     file = tmp_path / "mine.py"
-    for content, shown in ((b"\xff\xfe", page.locator("#toasts")), (b"third = 3", editor(page))):
+    for content, shown in ((b"\xff\xfe", page.locator("#notices")), (b"third = 3", editor(page))):
         file.write_bytes(content)
         page.locator("#file").set_input_files(file)
-        expect(shown).to_contain_text(re.compile("Couldn’t open this file|third = 3"))
+        expect(shown).to_contain_text(re.compile("isn’t text in UTF-8|third = 3"))
     page.goto(page.url + fragment({"source": "fourth = 4"}))
     press(page, "Edit a copy")
     choose(page, "Start over")
@@ -252,6 +252,7 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
     check_accessible(page)
     editor(page).press("Enter")
     expect(page.locator("#status")).to_contain_text("Out of date")
+    expect(page.locator("#summary")).to_be_empty()
     expect(page.locator(".cm-line[data-actors]")).to_have_count(0)
 
     type_code(page, FIRST.solution.replace("self.disk[key] = value", "self.disk[key] = 9**9**9"))

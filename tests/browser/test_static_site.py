@@ -352,7 +352,8 @@ def test_two_tabs_share_a_room_and_a_file_takes_it_to_another_browser(host: Stat
     damaged = b'{"version": 1, "lessons": {}, "rooms": [{"row": {"id": 7}}]}'
     other.set_input_files("#progress-file", {"name": "a.json", "mimeType": "application/json", "buffer": damaged})
     expect(other.locator("#progress-problem")).to_contain_text("damaged")
-    for link, value in zip(other.locator("#sandboxes a").all(), ("plum", "fig"), strict=True):
+    # This browser's own run was opened last.
+    for link, value in zip(other.locator("#sandboxes a").all(), ("fig", "plum"), strict=True):
         expect(card(open_tab(other, link.get_attribute("href")), "op23")).to_contain_text(value)
 
 

@@ -2,7 +2,7 @@
  * What 4.0.0 has left in its learners' browsers still opens whole. test_learners_term.py serves their site.
  *
  * These tests only look at the pages, never at the storage, so they hold however a later version saves work.
- * Incidents store nothing.
+ * Its incidents stored nothing.
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -83,7 +83,7 @@ async function checkCourse(browser) {
   const course = await visit(browser, "course", showsCourse);
   assert.deepEqual(valuesOf(course, "[data-state=done]", "progress"), ["five-masters", "questions-replication"]);
   const chapter = await visit(browser, "course/replication", has("[data-state=done]"));
-  assert.deepEqual(valuesOf(chapter, ".extra-solved", "challenge"), ["slow_mail"]);
+  assert.deepEqual(valuesOf(chapter, ".extra-solved[data-work=challenges]", "ids"), ["slow_mail"]);
   const exported = JSON.parse(await downloadWith(course, "#progress-export"));
   assert.deepEqual(exported.challenges, { front_page: 10, slow_mail: 1 });
   return course;

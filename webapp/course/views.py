@@ -105,7 +105,10 @@ def linked(lesson: Lesson) -> dict[str, Any]:
 
 
 def _extras(entry: CourseLesson) -> list[dict[str, str]]:
-    """Return a lesson's challenges and incidents, and one link for all of its exercises."""
+    """Return a lesson's challenges and incidents, and one link for all of its exercises.
+
+    A link gets its check mark once the learner's browser has solved all ``work_ids`` of its kind of ``work``.
+    """
     links = [*map(_challenge_link, entry.challenges), *map(_incident_link, entry.incidents)]
     if entry.exercises:
         links.append(_lab_link(entry.exercises))
@@ -118,6 +121,8 @@ def _challenge_link(slug: str) -> dict[str, str]:
     return {
         "kind": "challenge",
         "name": slug,
+        "work": "challenges",
+        "work_ids": slug,
         "title": words[f"challenge.{slug}.title"],
         "detail": words[f"course.challenge.{kind}"],
         "about": challenge_summary(slug),
@@ -137,6 +142,8 @@ def _incident_link(name: str) -> dict[str, str]:
     return {
         "kind": "incident",
         "name": name,
+        "work": "incidents",
+        "work_ids": name,
         "title": texts["title"],
         "detail": sentence("course.incident", {"system": INCIDENTS[name].system}, current_language()),
         "about": texts["claim"],
@@ -153,6 +160,8 @@ def _lab_link(names: tuple[str, ...]) -> dict[str, str]:
     return {
         "kind": "lab",
         "name": name,
+        "work": "code",
+        "work_ids": " ".join(names),
         "title": language.text("exercise", exercises()[name].title),
         "detail": sentence("course.exercises", numbers, language),
         "about": language.words["course.exercise_about"],
@@ -214,7 +223,7 @@ def incident(name: str) -> str:
     terms = sorted(terms_in(english.values()) - _EVERYDAY_TERMS, key=lambda term: (-len(term), term))
     return page(
         "course/incident",
-        {"questions": to_builtins(case_of(name)), "texts": texts, "terms": terms},
+        {"incident": name, "questions": to_builtins(case_of(name)), "texts": texts, "terms": terms},
         slug=name,
         incident=INCIDENTS[name],
         run=scenario_summary(run),

@@ -3,7 +3,9 @@
  *
  * The progress has the learner's `seed`, and counts their `tries`. For the kind whose `storedName` is 2, it has "right"
  * or "wrong" under `2`, the place of the choice under `choice-2`, and maybe a slug under `lesson-2`. `retries-2` counts
- * how often the question was replaced, and `needs-2` how many right answers its kind still needs.
+ * how often the question was replaced, and `needs-2` how many right answers its kind still needs. `round` counts
+ * how often the learner has started over. After an import, a kind may have the seed of another device, as `seed-2`.
+ * learner/work_merge.js relies on these names.
  *
  * @import { Progress } from "../learner/progress.js"
  * @import { QuestionCard } from "../wire.js"
@@ -15,6 +17,12 @@ const STREAK = 3;
 
 /** Imported progress may have any text in a number's place. @param {string | undefined} text */
 const numberIn = (text) => (/^\d{1,9}$/.test(text ?? "") ? Number(text) : undefined);
+
+/** Return the first answers of a check or a shift that begins, or begins again. @param {Record<string, string>} answers @param {number} seed */
+export function nextRound(answers, seed) {
+  const round = "seed" in answers ? (numberIn(answers.round) ?? 0) + 1 : 0;
+  return { seed: String(seed), round: String(round) };
+}
 
 /** What a learner would recognize a question by. @param {QuestionCard} card */
 export const gistOf = ({ quorums, rules, situation, choices }) => JSON.stringify([quorums, rules, situation, choices]);
@@ -59,10 +67,13 @@ export class ChapterCheck {
 
   /** A check mark stays. @param {number} seed */
   begin(seed) {
-    this.progress.change(this.id, () => ({ step: "questions", answers: { seed: String(seed), tries: "0" } }));
+    this.progress.change(this.id, ({ answers }) => ({
+      step: "questions",
+      answers: { ...nextRound(answers, seed), tries: "0" },
+    }));
   }
 
-  /** @param {"choice" | "lesson" | "retries" | "needs"} name @param {number} place */
+  /** @param {"choice" | "lesson" | "retries" | "needs" | "seed"} name @param {number} place */
   stored(name, place) {
     return this.answers[`${name}-${this.names[place]}`];
   }
@@ -79,7 +90,7 @@ export class ChapterCheck {
 
   /** The next seed has another variant. @param {number} place */
   seed(place) {
-    return Number(this.answers.seed) + this.retries(place);
+    return (numberIn(this.stored("seed", place)) ?? Number(this.answers.seed)) + this.retries(place);
   }
 
   /** Return how many right answers in a row a kind still needs. @param {number} place */

@@ -17,7 +17,7 @@ import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "../player/framed_playback.js";
-import { assignedShift, beginShift, introduction, ownShift, saveDraft, savedDraft } from "./shifts.js";
+import { assignedShift, beginShift, introduction, leaveTicket, ownShift, saveDraft, savedDraft } from "./shifts.js";
 
 const STEPS = ["writetime", "example", "rules", "tickets"];
 /** @param {number} copies */
@@ -179,7 +179,7 @@ function mainButton() {
 }
 
 async function nextTicket() {
-  if (ticket) saveDraft(ticket, null);
+  if (ticket) leaveTicket(ticket);
   const hasRunOut = ticket?.left === 0 && !isPassed();
   // The link back to the assignments shows the new result.
   if (shift === assigned && (isPassed() || hasRunOut)) await openAssignment(new AssignmentLink());

@@ -127,6 +127,8 @@ async function work(place, taps) {
 const openUpcoming = startQuestions({
   count: kinds.length,
   upcoming() {
+    // Another tab may have begun since this one has read the progress.
+    if (!check.hasBegun) progress.read();
     if (!check.hasBegun) begin();
     return check.upcoming;
   },

@@ -3,33 +3,49 @@
  *
  * @import { assignedItems } from "../learner/hand_in.js"
  * @import { Progress } from "../learner/progress.js"
+ * @import { WorkKind } from "../learner/work.js"
+ * @import { TicketDraft } from "../learner/work_records.js"
  * @import { TicketView } from "../wire.js"
  *
  * @typedef {{ number?: number, lines: string[], runs_drill?: boolean }} Work without a number, it's the open ticket
- * @typedef {{ view: TicketView, number: number, streak: number, left?: number, draftKey?: string }} Ticket
+ * @typedef {{ view: TicketView, number: number, streak: number, left?: number, draftPlace?: DraftPlace }} Ticket
+ * @typedef {{ drafts: WorkKind<TicketDraft>, id: string }} DraftPlace
  * @typedef {Work & { isRetry?: boolean }} Draft the latest work in a shift. A retry doesn't count
  * @typedef {(work: Work) => Promise<Ticket | string>} Shift a request that fails returns a sentence
  */
 import { studentRequests } from "../learner/hand_in.js";
+import { WORK } from "../learner/work.js";
+import { timeAfter } from "../learner/work_records.js";
 import { reasonOf } from "../lib/class_requests.js";
 import { send } from "../lib/http.js";
 import { ending } from "../lib/sign_ins.js";
-import { PROGRESS, readJson, writeStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
+import { nextRound } from "./check.js";
 
-/** With this prefix, a sign-out deletes drafts together with the progress. */
-const DRAFT = `${PROGRESS}.ticket`;
+/** @param {Pick<Ticket, "draftPlace" | "number">} ticket @param {Draft} draft */
+export function saveDraft({ draftPlace, number }, { lines, runs_drill = false, isRetry = false }) {
+  draftPlace?.drafts.change(draftPlace.id, (known) => {
+    // Another tab may be at a later ticket.
+    if (known && known.number > number) return known;
+    const draft = { number, lines, runs_drill, isRetry, saved_ms: known?.saved_ms ?? 0 };
+    // Opening the page replays the draft. That mustn't make it newer than the lines on another device.
+    const isSame = JSON.stringify(draft) === JSON.stringify(known);
+    return isSame ? draft : { ...draft, saved_ms: timeAfter(known?.saved_ms) };
+  });
+}
 
-/** @param {Ticket} ticket @param {Draft | null} draft null: delete it */
-export function saveDraft({ draftKey, number }, draft) {
-  if (draftKey) writeStored(draftKey, draft && JSON.stringify({ ...draft, number }));
+/** Leave a ticket. Deleting its draft wouldn't do, because an import would bring it back. @param {Ticket} ticket */
+export function leaveTicket({ draftPlace, number }) {
+  const hasMovedOn = (draftPlace?.drafts.get(draftPlace.id)?.number ?? 0) > number;
+  if (!hasMovedOn) saveDraft({ draftPlace, number: number + 1 }, { lines: [] });
 }
 
 /** Return where the learner left off, unless they've moved on elsewhere. @param {Ticket} open @returns {Draft | null} */
-export function savedDraft({ draftKey, number }) {
-  const draft = draftKey ? readJson(draftKey) : null;
+export function savedDraft({ draftPlace, number }) {
+  const draft = draftPlace?.drafts.get(draftPlace.id);
   const wasCounted = draft?.runs_drill || draft?.isRetry;
-  return draft?.number === (wasCounted ? number - 1 : number) ? draft : null;
+  if (!draft || (!wasCounted && !draft.lines.length)) return null;
+  return draft.number === (wasCounted ? number - 1 : number) ? draft : null;
 }
 
 /** The healthy cluster of the introduction. @type {Shift} */
@@ -40,8 +56,8 @@ export async function introduction({ lines }) {
 
 /** Begin a new series of tickets. A check mark stays. @param {Progress} progress @param {string} id */
 export function beginShift(progress, id) {
-  const seed = String(Number(crypto.getRandomValues(new Uint32Array(1))[0]) % 10 ** 9);
-  progress.change(id, () => ({ answers: { seed, drills: "0", streak: "0" } }));
+  const seed = Number(crypto.getRandomValues(new Uint32Array(1))[0]) % 10 ** 9;
+  progress.change(id, ({ answers }) => ({ answers: { ...nextRound(answers, seed), drills: "0", streak: "0" } }));
 }
 
 /** @param {Progress} progress @param {string} id @returns {Shift} */
@@ -53,6 +69,7 @@ export function ownShift(progress, id) {
 
   return async (work) => {
     if (!work.number) {
+      progress.read();
       if (!isUsable()) beginShift(progress, id);
       seed = Number(stored().seed);
     }
@@ -60,13 +77,15 @@ export function ownShift(progress, id) {
     const view = await send("ticket", { ...work, seed, number });
     if (!view.done) return view.error?.sentence ?? t("question.failed");
 
-    // Another tab may have run this ticket's drill, and shown its cause.
+    // Another tab may have run this ticket's drill, and shown its cause. Or it has begun another shift.
     progress.read();
-    if (view.verdict && number === Number(stored().drills) + 1) {
+    const isCurrent = seed === Number(stored().seed);
+    if (view.verdict && isCurrent && number === Number(stored().drills) + 1) {
       const streak = view.verdict === "closed" ? Number(stored().streak) + 1 : 0;
       progress.change(id, ({ answers }) => ({ answers: { ...answers, drills: `${number}`, streak: `${streak}` } }));
     }
-    return { view, number, streak: Number(stored().streak ?? 0), draftKey: `${DRAFT}.${seed}` };
+    const draftPlace = { drafts: WORK.tickets, id: String(seed) };
+    return { view, number, streak: Number(stored().streak ?? 0), draftPlace };
   };
 }
 
@@ -74,9 +93,9 @@ export function ownShift(progress, id) {
 export function assignedShift({ joined, chapter, key }) {
   const requests = studentRequests(joined.id);
   // A computer can be shared.
-  const draftKey = `${DRAFT}.${ending(joined.token)}/${chapter}/${key}`;
+  const draftPlace = { drafts: WORK.assigned_tickets, id: `${ending(joined.token)}/${chapter}/${key}` };
   return async (work) => {
     const ticket = await requests.ask(`tickets/${chapter}/${key}`, "POST", work);
-    return "error" in ticket ? reasonOf(ticket) : { ...ticket, draftKey };
+    return "error" in ticket ? reasonOf(ticket) : { ...ticket, draftPlace };
   };
 }

@@ -22,7 +22,7 @@ import { html } from "lit";
 import { hasText, listed, t, textOr, variantOf, withClientNames } from "../lib/words.js";
 
 const TEXT_MAX = 1000;
-const SOURCE_MAX = 100_000;
+export const SOURCE_MAX = 100_000;
 const ACTORS_MAX = 9;
 const FACTS_MAX = 20;
 

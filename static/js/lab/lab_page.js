@@ -8,20 +8,21 @@
  * @import { Work } from "./sharing.js"
  * @import { Exercise } from "./task.js"
  */
-import { html } from "lit";
 import { AssignmentLink } from "../learner/assignment_link.js";
 import { openAssignment } from "../learner/hand_in.js";
+import { unsaved } from "../learner/work_layouts.js";
 import { isAssigned } from "../lib/assignment.js";
 import { closePops, startDialog } from "../lib/dialogs.js";
 import { byId, download, hasModifier, onClick, setText, toast } from "../lib/dom.js";
+import { FileError } from "../lib/files.js";
 import { copy, sharedUrlOf, warnBelow } from "../lib/links.js";
 import { isSignedOut } from "../lib/sign_ins.js";
-import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { currentPath, urlOf } from "../lib/urls.js";
 import { keepSamples, t } from "../lib/words.js";
 import { useQuoted } from "./answers.js";
-import { SavedCode, unsaved } from "./saved_code.js";
+import { listEarlierVersions } from "./earlier_versions.js";
+import { SavedCode } from "./saved_code.js";
 import { fileOf, pack, sourceIn, unpack } from "./sharing.js";
 import { exerciseIn } from "./task.js";
 import { Workbench } from "./workbench.js";
@@ -125,7 +126,7 @@ function startMenu() {
   onClick("start-over", () => bench.replace(bench.exercise.start));
   startDialog("solution-dialog", "solution");
   onClick("use-solution", () => bench.replace(bench.exercise.solution));
-  startDialog("earlier-dialog", "earlier", listEarlierVersions);
+  startDialog("earlier-dialog", "earlier", () => listEarlierVersions(bench));
   onClick("download", () => {
     const { name } = bench.exercise;
     download(fileOf(name, bench.editor.code), `${name.replaceAll("-", "_") || "protocol"}.py`);
@@ -133,18 +134,6 @@ function startMenu() {
   startPicker("upload", "file", (code) => bench.replace(code));
   startPicker("open-exercise", "exercise-file", async (file) => navigate("lab", await pack(file, null)));
   byId("open-exercise").hidden = isAssigned();
-}
-
-/** List the code that has passed and the code that was replaced, each with a button that restores it. */
-function listEarlierVersions() {
-  const { earlier, passed } = bench.saved;
-  const versions = new Set(passed === null ? earlier : [passed, ...earlier]);
-  const items = [...versions].map((code) => {
-    const label = t(code === passed ? "exercise.restore_passed" : "exercise.restore");
-    return html`<li><pre class="card small sunk" tabindex="0" dir="ltr">${code}</pre><button class="button" type="button" data-close
-      @click=${() => bench.replace(code)}>${label}</button></li>`;
-  });
-  show(items.length ? items : html`<li>${t("exercise.no_earlier")}</li>`, byId("versions"));
 }
 
 /** Let a button open a file picker, and pass on the file's text. @param {string} buttonId @param {string} inputId @param {(code: string) => unknown} onText */
@@ -155,8 +144,10 @@ function startPicker(buttonId, inputId, onText) {
     const file = picker.files?.[0];
     try {
       if (file) await onText(await sourceIn(file));
-    } catch {
-      toast(t("exercise.bad_file"));
+    } catch (error) {
+      bench.refuse(
+        error instanceof FileError ? error.message : t("exercise.file_too_long", { name: file?.name ?? "" }),
+      );
     }
     // Otherwise, choosing the same file again would do nothing.
     picker.value = "";

@@ -1,59 +1,68 @@
-/** A learner's code for one exercise, in this browser's storage. */
-import { readList, readStored, writeStored } from "../lib/storage.js";
+/**
+ * A learner's code for one exercise.
+ *
+ * @import { ExerciseCode } from "../learner/work_records.js"
+ */
+import { WORK } from "../learner/work.js";
+import { newestFirst, timeAfter } from "../learner/work_records.js";
 
-const EARLIER_MAX = 20;
-
-/** Drafts by their key, if the storage is blocked or full. This page then has the only copy. @type {Map<string, string>} */
-export const unsaved = new Map();
+/** Many uploads must not fill the storage, in which nothing else could be saved then. */
+const EARLIER_MAX = 50;
 
 export class SavedCode {
-  /** @param {string} exercise its key */
-  constructor(exercise) {
-    this.key = `quorumscope.lab.${exercise}`;
+  /** @param {string} key the exercise's @param {string} [title] that of a teacher's own */
+  constructor(key, title = "") {
+    this.key = key;
+    this.title = title;
+  }
+
+  get record() {
+    return WORK.code.get(this.key) ?? { title: this.title, draft: null, passed: null, earlier: [] };
   }
 
   /** The code in the editor; null: it was never edited. */
   get draft() {
-    return unsaved.get(this.key) ?? readStored(this.key);
+    return this.record.draft?.code ?? null;
   }
 
   /** The last code that passed all checks, or null. */
   get passed() {
-    return readStored(`${this.key}.passed`);
+    return this.record.passed?.code ?? null;
   }
 
-  /** Code that other code has replaced, the newest first. @returns {string[]} */
-  get earlier() {
-    return readList(`${this.key}.earlier`).filter((code) => typeof code === "string");
-  }
-
-  /**
-   * Without a draft, take that of the last file with this title. A file's key changes whenever its teacher edits it.
-   * @param {string} title
-   */
-  continueByTitle(title) {
-    const titleKey = `quorumscope.lab.title.${title}`;
-    const previousKey = readStored(titleKey);
-    const previousDraft = previousKey && readStored(previousKey);
-    if (previousDraft && this.draft === null) this.saveDraft(previousDraft);
-    writeStored(titleKey, this.key);
+  /** Without a draft, take the latest one with this title. A file's key changes whenever its teacher edits it. */
+  continueByTitle() {
+    if (!this.title || this.draft !== null) return;
+    const namesakes = [...WORK.code.all().values()].filter(({ title }) => title === this.title);
+    const [draft] = newestFirst(namesakes.flatMap(({ draft }) => draft ?? []));
+    if (draft) this.#change(() => ({ draft: { ...draft, saved_ms: timeAfter(draft.saved_ms) } }));
   }
 
   /** @param {string} code */
   saveDraft(code) {
-    writeStored(this.key, code);
-    if (readStored(this.key) === code) unsaved.delete(this.key);
-    else unsaved.set(this.key, code);
+    this.#change(({ draft }) => ({ draft: { code, saved_ms: timeAfter(draft?.saved_ms) } }));
   }
 
   /** @param {string} code */
   savePassed(code) {
-    writeStored(`${this.key}.passed`, code);
+    this.#change(({ passed }) => ({ passed: { code, saved_ms: timeAfter(passed?.saved_ms) } }));
   }
 
-  /** @param {string} code */
+  /** Keep code that's about to be replaced. @param {string} code */
   saveEarlier(code) {
-    const versions = [...new Set([code, ...this.earlier])].slice(0, EARLIER_MAX);
-    writeStored(`${this.key}.earlier`, JSON.stringify(versions));
+    this.#change(({ draft, earlier }) => {
+      const saved_ms = draft?.code === code ? draft.saved_ms : timeAfter(earlier[0]?.saved_ms);
+      // An import may have brought more. Then only the oldest one has to go.
+      const kept = earlier
+        .filter((version) => version.code !== code)
+        .slice(0, Math.max(EARLIER_MAX, earlier.length) - 1);
+      return { earlier: newestFirst([{ code, saved_ms }, ...kept]) };
+    });
+  }
+
+  /** @param {(known: ExerciseCode) => Partial<ExerciseCode>} change */
+  #change(change) {
+    const known = this.record;
+    WORK.code.change(this.key, () => ({ ...known, title: this.title || known.title, ...change(known) }));
   }
 }

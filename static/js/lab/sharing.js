@@ -5,8 +5,10 @@
  * @import { Chart, LabRecording } from "./answers.js"
  * @typedef {{ source: string, charts: Chart[], recording: LabRecording | null }} Work code, and the run that it had
  */
-import { readFile, readLink, writeLink } from "../histories/link.js";
-import { readCharts, readRecording, readSource } from "./answers.js";
+import { readLink, writeLink } from "../histories/link.js";
+import { FileError, readText } from "../lib/files.js";
+import { t } from "../lib/words.js";
+import { readCharts, readRecording, readSource, SOURCE_MAX } from "./answers.js";
 
 const HEADER = "# Exercise: ";
 
@@ -16,9 +18,18 @@ export function fileOf(name, source) {
   return new Blob([name && `${HEADER}${name}\n`, code], { type: "text/x-python" });
 }
 
-/** Return the code in a file. Throw an error if it's too long, or isn't text. @param {Blob} file */
+/** Return the code in a file, or throw a FileError that says why it has none. @param {File} file */
 export async function sourceIn(file) {
-  return readSource(await readFile(file));
+  const { name } = file;
+  const tooLong = new FileError(t("exercise.file_too_long", { name }));
+  // A character has at most four bytes.
+  if (file.size > 4 * SOURCE_MAX) throw tooLong;
+  const source = (await readText(file)).replace(/\r\n?/g, "\n");
+  if (source.length > SOURCE_MAX) throw tooLong;
+  // A file in UTF-16 without a byte order mark is valid UTF-8, but every other character is a null.
+  if (source.includes("\0")) throw new FileError(t("file.not_utf8", { name }));
+  if (!source.trim()) throw new FileError(t("exercise.file_empty", { name }));
+  return source;
 }
 
 /**

@@ -10,6 +10,7 @@
  * @import { Exercise } from "./task.js"
  */
 import { html, nothing } from "lit";
+import { unsaved } from "../learner/work_layouts.js";
 import { assignment, isAssigned } from "../lib/assignment.js";
 import { byId, isRendered, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
@@ -20,7 +21,7 @@ import { costsTable, hasPassed, listOf, summaryOf } from "./checks.js";
 import { CodeEditor } from "./editor.js";
 import { RunPlayer } from "./player.js";
 import { Sandbox } from "./sandbox.js";
-import { SavedCode, unsaved } from "./saved_code.js";
+import { SavedCode } from "./saved_code.js";
 import { showTask } from "./task.js";
 
 export class Workbench {
@@ -28,6 +29,8 @@ export class Workbench {
   isShared = false;
   /** Whether the current edit comes from another tab. */
   isCatchingUp = false;
+  /** The saved draft, when this tab last read or wrote it. @type {string | null} */
+  seenDraft = null;
   /** The latest request, while it's in progress. @type {{ type: string } | null} */
   request = null;
   /** The latest check, and its code. @type {{ source: string, report: LabReport | null } | null} */
@@ -61,7 +64,8 @@ export class Workbench {
   }
 
   get saved() {
-    return new SavedCode(this.exercise.key);
+    const { key, name, title } = this.exercise;
+    return new SavedCode(key, name ? "" : title);
   }
 
   /** The code in the editor, with the run on screen if that belongs to it. @returns {Work} */
@@ -85,9 +89,10 @@ export class Workbench {
     this.hintsShown = 0;
     showTask(exercise, this.course);
     this.#clear("code");
-    if (!exercise.name && exercise.title) this.saved.continueByTitle(exercise.title);
+    this.saved.continueByTitle();
+    this.seenDraft = this.saved.draft;
     const isReadOnly = this.isShared || !exercise.title;
-    this.editor.open(link?.source ?? this.saved.draft ?? exercise.start, isReadOnly);
+    this.editor.open(link?.source ?? this.seenDraft ?? exercise.start, isReadOnly);
     if (link) this.#present(link, false);
     if (exercise.title) return;
 
@@ -106,13 +111,25 @@ export class Workbench {
   /** Put other code into the editor, and keep the learner's own among the earlier versions. @param {string} code */
   replace(code) {
     if (this.isShared) this.leave();
+    // A refusal was about another file.
+    if (!this.shown) this.problem = "";
     const oldCode = this.editor.code;
-    if (oldCode === code) return;
+    if (oldCode === code) return this.draw();
     const isLearnersOwn = oldCode !== this.exercise.start && oldCode !== this.exercise.solution;
     if (isLearnersOwn) this.saved.saveEarlier(oldCode);
     this.editor.replace(code);
     this.replacedCode = oldCode;
     this.draw();
+  }
+
+  /** Say why a file can't be opened. An earlier verdict would look like that file's, so it goes. @param {string} reason */
+  refuse(reason) {
+    if (this.#isBusy) this.sandbox.stop();
+    this.lastCheck = null;
+    this.hintsShown = 0;
+    this.#clear("code");
+    this.#mark([]);
+    this.#showProblem(reason);
   }
 
   /** Show what another tab has saved, so that the next edit here doesn't overwrite it. */
@@ -246,11 +263,23 @@ export class Workbench {
   }
 
   #onEdit() {
-    if (!this.isCatchingUp) this.saved.saveDraft(this.editor.code);
+    if (!this.isCatchingUp) this.#saveDraft();
+    this.seenDraft = this.editor.code;
     this.replacedCode = null;
     this.draw();
     // After an undo, the marks fit again. CodeMirror allows no changes while it reports one.
     if (this.shown?.source === this.editor.code) queueMicrotask(() => this.#mark(this.marks));
+    // An undo also brings the verdict back, which mustn't stand above the run of other code.
+    else if (this.#isRunOld && this.#report) queueMicrotask(() => this.#clear("code"));
+  }
+
+  #saveDraft() {
+    const { saved } = this;
+    const { draft } = saved;
+    // A tab that the browser had frozen may have missed another tab's edits.
+    const isUnseen = draft !== null && draft !== this.seenDraft && draft !== this.editor.code;
+    if (isUnseen) saved.saveEarlier(draft);
+    saved.saveDraft(this.editor.code);
   }
 
   /** Remember the marks of the run on screen, and show them if the editor still has its code. @param {LineMark[]} marks */
@@ -309,6 +338,16 @@ export class Workbench {
     return this.lastCheck !== null && this.lastCheck.source !== this.editor.code;
   }
 
+  /** Whether the code was edited after the run on screen. */
+  get #isRunOld() {
+    return this.view !== null && this.shown?.source !== this.editor.code;
+  }
+
+  /** What the checks have said about the code in the editor. A verdict about other code is never on screen. */
+  get #report() {
+    return this.#isStale ? null : this.lastCheck?.report;
+  }
+
   draw() {
     this.#drawProgress();
     this.#drawReport();
@@ -336,9 +375,9 @@ export class Workbench {
 
   /** Show the results of the checks, and the costs if the code in the editor has passed them. */
   #drawReport() {
-    const report = this.lastCheck?.report;
-    const isPassed = report && hasPassed(report) && !this.#isChecking && !this.#isStale;
-    byId("result").toggleAttribute("data-stale", this.#isStale);
+    const report = this.#report;
+    const isPassed = report && hasPassed(report) && !this.#isChecking;
+    byId("result").toggleAttribute("data-stale", this.#isStale || this.#isRunOld);
     byId("passed").hidden = !isPassed;
     show(report ? summaryOf(report, this.#isChecking) : nothing, byId("summary"));
     show(report ? listOf(report, this.#isChecking) : nothing, byId("checks"));
@@ -348,7 +387,7 @@ export class Workbench {
   /** Show one of the result's panes: a chart, the player, the list of checks, or a placeholder. */
   #drawPanes() {
     const { view } = this;
-    const hasChecks = Boolean(this.lastCheck?.report?.checks.length);
+    const hasChecks = Boolean(this.#report?.checks.length);
     const showsRun = view !== null && !(this.showsChecks && hasChecks);
     byId("chart").hidden = !showsRun || view === "stage";
     byId("player").hidden = !showsRun || view !== "stage";
@@ -389,8 +428,8 @@ export class Workbench {
   #status() {
     const { lastCheck, shown, view } = this;
     const isLive = view === "stage" && this.player.isLive;
-    if (this.#isStale && !isLive) return t("exercise.status.stale");
-    if (view && shown?.source !== this.editor.code) return t("exercise.status.old_run");
+    if (this.#isRunOld) return t("exercise.status.old_run");
+    if (this.#isStale) return t("exercise.status.stale");
     if (view && this.isShared && !lastCheck && !isLive) return t("exercise.status.shared");
     const origin = shown?.charts[0]?.origin;
     if (origin) return sentence(origin);
@@ -426,7 +465,7 @@ export class Workbench {
       this.#linkNotice(),
       this.#ownSolutionNotice(),
       this.#undoNotice(),
-      unsaved.has(this.saved.key) ? notice("fail", t("exercise.unsaved")) : nothing,
+      unsaved.size ? notice("fail", t("exercise.unsaved")) : nothing,
       advice && advice !== this.problem ? notice("sunk", advice) : nothing,
       this.#problemNotice(),
       hints.map((hint) => notice("accent", hint)),

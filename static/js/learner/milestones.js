@@ -1,14 +1,13 @@
 /** @import { Progress } from "./progress.js" */
 
 import { setText } from "../lib/dom.js";
-import { readStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
-import { SCORE } from "./scores.js";
 import { statesOf } from "./standing.js";
+import { WORK } from "./work.js";
 
 /**
  * Mark each lesson and each chapter's questions on the page as done or not, and one of them as the next.
- * Solved challenges get a check mark, too.
+ * Solved challenges, incidents, and lab exercises get a check mark, too.
  * @param {Progress} progress
  * @param {Map<string, boolean>} handedIn whether each assigned one is done
  * @returns {HTMLElement | undefined} the next one
@@ -26,8 +25,10 @@ export function markMilestones(progress, handedIn = new Map()) {
     const label = /** @type {Element} */ (elements[i].querySelector("[data-state-name]"));
     setText(label, state && ` ${t(`course.state.${state}`)}`);
   }
-  for (const mark of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".extra-solved")))
-    mark.hidden = !readStored(SCORE + mark.dataset.challenge);
+  for (const mark of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".extra-solved"))) {
+    const kind = WORK[/** @type {keyof typeof WORK} */ (mark.dataset.work)];
+    mark.hidden = !mark.dataset.ids?.split(" ").every((id) => kind.hasSolved(id));
+  }
   return elements[states.indexOf("next")];
 }
 

@@ -11,9 +11,8 @@
  */
 
 import { ending } from "../lib/sign_ins.js";
-import { clearStored, readList, readStored, writeStored } from "../lib/storage.js";
-import { Progress } from "./progress.js";
-import { SCORE } from "./scores.js";
+import { readList, readStored, writeStored } from "../lib/storage.js";
+import { deleteAllWork, WORK } from "./work.js";
 
 /** Stores the hand-ins that the server hasn't answered. Each is JSON: its item, its proof, and its token's ending. */
 export const WAITING = "quorumscope.hand-ins";
@@ -74,8 +73,8 @@ export function disclaimSolutions(name) {
 
 /** A lesson returns to its room, and would hand in a solved puzzle again. */
 function leaveLessonRooms() {
-  const progress = Progress.load();
-  for (const slug of [...progress.lessons.keys()]) progress.change(slug, () => ({ room: null }));
+  for (const [slug, lesson] of WORK.lessons.all())
+    if (lesson.room) WORK.lessons.change(slug, () => ({ ...lesson, room: null }));
 }
 
 export function forgetSolutions() {
@@ -103,6 +102,4 @@ export function forgetWork(staying) {
 }
 
 /** Delete the progress in the course, the lab's code, and the list of sandboxes. */
-export function forgetProgress() {
-  for (const prefix of ["quorumscope.progress", SCORE, "quorumscope.lab.", "quorumscope.rooms"]) clearStored(prefix);
-}
+export const forgetProgress = deleteAllWork;

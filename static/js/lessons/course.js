@@ -2,7 +2,8 @@
  * The learner's place in a lesson. Other parts listen for its changes.
  *
  * @import { LessonPlan, LessonStep } from "../app.js"
- * @import { LessonProgress, Progress } from "../learner/progress.js"
+ * @import { Progress } from "../learner/progress.js"
+ * @import { LessonProgress } from "../learner/work_records.js"
  */
 
 /** Return the impossible goal whose closest try a step is about, if any. @param {LessonStep[]} steps @param {number} place */

@@ -1,6 +1,6 @@
 /**
- * Store the user's choices and progress in this browser: permanently or, with `session`, until the tab closes. If the
- * browser blocks storage, they last as long as the page.
+ * Store the user's choices in this browser: permanently or, with `session`, until the tab closes. If the browser blocks
+ * storage, they last as long as the page. What a learner earns or writes goes through learner/work.js.
  *
  * @typedef {{ id: string, title: string, opened_ms?: number }} RecentRoom
  */
@@ -9,6 +9,7 @@ export const AFTER_SIGN_IN = "quorumscope.after_sign_in";
 /** The classes that this browser is signed in to (sign_ins.js). */
 export const CLASSES = "quorumscope.classes";
 export const PROGRESS = "quorumscope.progress";
+export const ROOMS = "quorumscope.rooms";
 /** Stores the ID of the account that's signed in. */
 export const EXPECTED_ACCOUNT = "quorumscope.expected-account";
 
@@ -46,37 +47,41 @@ export function writeStored(name, text, session = false) {
   }
 }
 
+/** Return the names of all entries that start like this. @param {string} prefix @returns {string[]} */
+export function storedNames(prefix, session = false) {
+  try {
+    const names = platformFrame ? storage(session).names() : Object.keys(storage(session));
+    return names.filter((/** @type {string} */ name) => name.startsWith(prefix));
+  } catch {
+    return [];
+  }
+}
+
 /** Delete all entries whose names start like this. @param {string} prefix */
 export function clearStored(prefix, session = false) {
-  try {
-    for (const name of Object.keys(storage(session))) if (name.startsWith(prefix)) storage(session).removeItem(name);
-  } catch {
-    // Storage is blocked, so it has nothing.
-  }
+  for (const name of storedNames(prefix, session)) writeStored(name, null, session);
 }
 
 /** In a learning platform, the page around this one is its storage (lti/frame_page.js). */
 export const platformFrame = /** @type {any} */ (globalThis.frameElement)?.platformFrame;
 
 /** Throws if the browser blocks it. @returns {Storage} */
-export function storage(session = false) {
+function storage(session = false) {
   if (platformFrame) return session ? platformFrame.session : platformFrame.local;
   return session ? sessionStorage : localStorage;
 }
 
-const NAME = "quorumscope.rooms";
-const ROOMS_MAX = 30;
 const ID = /^[\w-]{1,32}$/;
 
 /** Return the rooms outside of classes that this browser has opened, the newest first. @returns {RecentRoom[]} */
 export function recentRooms() {
-  return readList(NAME).filter((room) => ID.test(room?.id ?? "") && typeof room.title === "string");
+  return readList(ROOMS).filter((room) => ID.test(room?.id ?? "") && typeof room.title === "string");
 }
 
-/** Add the room that's open now. @param {RecentRoom} room */
+/** Add the room that's open now. None ever leaves the list, which may be the only way to it. @param {RecentRoom} room */
 export function addRecentRoom({ id, title, opened_ms }) {
   const others = recentRooms().filter((room) => room.id !== id);
-  writeStored(NAME, JSON.stringify([{ id, title, opened_ms }, ...others].slice(0, ROOMS_MAX)));
+  writeStored(ROOMS, JSON.stringify([{ id, title, opened_ms }, ...others]));
 }
 
 /** Change a room's title, if it's in the list. @param {string} id @param {string} title */
@@ -85,5 +90,5 @@ export function renameRecentRoom(id, title) {
   const room = rooms.find((candidate) => candidate.id === id);
   if (!room || room.title === title) return;
   room.title = title;
-  writeStored(NAME, JSON.stringify(rooms));
+  writeStored(ROOMS, JSON.stringify(rooms));
 }

@@ -1,61 +1,71 @@
 /**
  * The rooms and recordings in this browser, as a part of the file with a learner's progress.
  *
+ * @import { ListedSandbox } from "../learner/work_records.js"
  * @typedef {{ row: { id: string, root?: string | null }, entries: unknown[] }} SavedRoom Python checks the rest
  */
-import { addRecentRoom, recentRooms } from "../lib/storage.js";
+import { damaged, importWork } from "../learner/work_file.js";
 import { resultOf, transaction } from "./database.js";
 
 const ID = /^[\w-]{1,32}$/;
+/** A room's ID has 12 characters. That of a copy continues with a dash and its number. */
+const COPY = /^(.{12})(-\d+)+$/;
 
-/** Return all rooms, and the list of sandboxes. */
 export async function exportRooms() {
   const records = await transaction((store) => resultOf(store.getAll()));
-  return { rooms: records.map(({ json }) => JSON.parse(json)), sandboxes: recentRooms() };
+  return records.map(({ json }) => JSON.parse(json));
+}
+
+/** Return a file's rooms, or throw a FileError if one is damaged. @param {unknown[]} rooms */
+export function checkRooms(rooms) {
+  if (!rooms.every(isRoom)) throw damaged("rooms");
+  return /** @type {SavedRoom[]} */ (rooms);
 }
 
 /**
- * Add the rooms of a file. If a room was continued in both places, the file's run becomes another sandbox.
- * @param {any} file what `exportRooms` returned
- * @returns {Promise<number | null>} how many rooms are new or longer; null: the file is invalid, and nothing has
- *   changed
+ * Add the rooms of a file, and list its sandboxes. If a room was continued in both places, the file's run becomes
+ * another sandbox. Return how many rooms are new or longer.
+ * @param {SavedRoom[]} rooms @param {Map<string, ListedSandbox>} sandboxes
  */
-export async function importRooms({ rooms = [], sandboxes = [] }) {
-  if (!Array.isArray(rooms) || !rooms.every(isRoom) || !Array.isArray(sandboxes)) return null;
-  /** The ID of each added room, by its ID in the file. @type {Map<string, string>} */
-  const added = new Map();
+export async function importRooms(rooms, sandboxes) {
+  /** The file's sandboxes, by the IDs that they have here. */
+  const listed = new Map();
+  let count = 0;
   await transaction(async (store) => {
-    for (const room of /** @type {SavedRoom[]} */ (rooms)) {
-      const idInFile = room.row.id;
-      const storedId = await storeRoom(store, room);
-      if (storedId) added.set(idInFile, storedId);
+    for (const room of rooms) {
+      const { id, isChanged } = await storeRoom(store, room);
+      if (isChanged) count += 1;
+      if (sandboxes.has(room.row.id)) listed.set(id, sandboxes.get(room.row.id));
     }
   });
-  for (const sandbox of sandboxes.toReversed()) {
-    const id = added.get(sandbox?.id);
-    if (id) addRecentRoom({ id, title: String(sandbox.title), opened_ms: Number(sandbox.opened_ms) });
-  }
-  return added.size;
+  importWork(new Map([["sandboxes", listed]]));
+  return count;
 }
 
 /**
- * Store a room, and return its ID; null: the database already has all of its log. If a different run has its ID, the
- * room is renamed to ID-2, ID-3, and so on.
+ * Store a room, unless the database already has all of its log. If a different run has its ID, the room is renamed to
+ * ID-2, ID-3, and so on. The other device numbers its copies differently, so all of them are compared.
  * @param {IDBObjectStore} store @param {SavedRoom} room
  */
 async function storeRoom(store, room) {
-  const { row } = room;
-  const idPrefix = row.id.slice(0, 24);
-  for (let copy = 2; ; copy += 1) {
-    const record = await resultOf(store.get(row.id));
-    const existing = record && JSON.parse(record.json);
-    if (existing && continues(existing, room)) return null;
-    if (!existing || continues(room, existing)) {
-      store.put({ id: row.id, tree: row.root ?? row.id, json: JSON.stringify(room) });
-      return row.id;
-    }
-    row.id = `${idPrefix}-${copy}`;
-  }
+  const original = room.row.id.replace(COPY, "$1");
+  const records = await resultOf(store.getAll(IDBKeyRange.bound(original, `${original}-:`)));
+  /** @type {SavedRoom[]} */
+  const copies = records.map(({ json }) => JSON.parse(json));
+  const complete = copies.find((copy) => continues(copy, room));
+  if (complete) return { id: complete.row.id, isChanged: false };
+
+  const shorter = copies.find((copy) => continues(room, copy));
+  const id = shorter?.row.id ?? freeId(room.row.id, original, copies);
+  store.put({ id, tree: room.row.root ?? id, json: JSON.stringify({ ...room, row: { ...room.row, id } }) });
+  return { id, isChanged: true };
+}
+
+/** @param {string} wanted @param {string} original @param {SavedRoom[]} copies */
+function freeId(wanted, original, copies) {
+  let id = wanted;
+  for (let number = 2; copies.some(({ row }) => row.id === id); number += 1) id = `${original}-${number}`;
+  return id;
 }
 
 /** Whether a room's log begins with all of another one's. @param {SavedRoom} room @param {SavedRoom} earlier */

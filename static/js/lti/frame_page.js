@@ -4,10 +4,11 @@
  *
  * So a launch signs in only this frame. It never sees who else uses the browser, and leaves no access behind.
  */
+import { FRAMES } from "../learner/work.js";
 import { readBoot } from "../lib/boot.js";
 import { byId, createElement } from "../lib/dom.js";
 import { ending, storedList } from "../lib/sign_ins.js";
-import { CLASSES, PROGRESS } from "../lib/storage.js";
+import { CLASSES } from "../lib/storage.js";
 import { addresses, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { FrameStorage } from "./frame_storage.js";
@@ -27,7 +28,7 @@ const smallFrameNotice = createElement("p", "small-frame-notice");
 
 function showPages() {
   // With this prefix, a sign-out deletes it together with the progress.
-  const local = new FrameStorage(`${PROGRESS}.frame.${ending(token)}.`);
+  const local = new FrameStorage(`${FRAMES}${ending(token)}.`);
   const signIn = { id, token, title: "", name: "", isCurrent: true };
   local.setItem(CLASSES, storedList([{ ...signIn, role: "student", lasts: "remembered" }]));
 

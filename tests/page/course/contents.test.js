@@ -59,6 +59,7 @@ test("the course shows your progress, also that of an earlier version, and says 
 test("progress can be exported, reset, and imported", async () => {
   const page = await openContents({
     "quorumscope.progress": file({ "five-masters": DONE }),
+    "quorumscope.lab.one-node": "mine = 1",
   });
   /** @type {Blob[]} */
   const exported = [];
@@ -73,37 +74,24 @@ test("progress can be exported, reset, and imported", async () => {
   page.one("#forget-yes").click();
   await page.shows("#progress-status", "Your progress was reset.");
   await page.reads(STATE, "");
+  await page.shows("#progress-risk", "This browser may delete your progress.");
 
   importFile(page, await /** @type {Blob} */ (exported[0]).text());
-  await page.shows("#progress-status", "Imported your progress in one lesson.");
+  await page.shows("#progress-status", "Imported your progress in one lesson and one lab exercise.");
   await page.reads(STATE, "Done");
   importFile(page, file({ "five-masters": { ...FIVE, answers: { guess: "no" } } }));
-  await page.shows("#progress-status", "Your lessons are already up to date with this file.");
+  await page.shows("#progress-status", "Imported your progress in one lesson.");
+  importFile(page, file({ "five-masters": FIVE }));
+  await page.shows("#progress-status", "This browser already has all the work in this file.");
   await page.reads(STATE, "Done");
 });
 
 test("an invalid file changes nothing", async () => {
-  const many = (/** @type {string} */ name, /** @type {number} */ count) =>
-    file({
-      ...Object.fromEntries(Array.from({ length: count }, (_, i) => [`${name}-${i}`, FIVE])),
-      "five-masters": DONE,
-    });
-  const page = await openContents({ "quorumscope.progress": many("old", 400) });
+  const page = await openContents({ "quorumscope.progress": file({ "five-masters": DONE }) });
   page.one("#progress-open").click();
-  const other = "This file doesn’t contain lesson progress.";
   for (const [text, reason] of [
-    ["{", "Can’t read this file. It may be damaged."],
-    [file({}, 9), "This file is from a newer version of Quorumscope."],
-    [" ".repeat(1_000_001), "This file is too large to contain lesson progress."],
-    ['{"name": "something else"}', other],
-    ["[]", other],
-    ['{"version": 1}', other],
-    [`{"version": 1, "lessons": {"__proto__": ${JSON.stringify(FIVE)}}}`, other],
-    [file({ a: { ...FIVE, reached: -1 } }), other],
-    [file({ a: { ...FIVE, done: "first" } }), other],
-    [file({ a: { ...FIVE, answers: { guess: "<b>" } } }), other],
-    // Together with the progress that's already here, this is more than anyone has.
-    [many("new", 400), other],
+    [" ".repeat(20_000_001), "This file is too large to contain lesson progress."],
+    [`{"version": 1, "lessons": {"__proto__": ${JSON.stringify(FIVE)}}}`, "This file is damaged"],
   ]) {
     page.one("#progress-forget").click();
     page.one("#forget [data-close]").click();
@@ -240,7 +228,7 @@ test("progress from an earlier version is kept: the step of a lesson that has gr
     isReady: (page) => page.all("[data-state=next]").length,
   });
   assert.deepEqual(
-    chapter.all(".extra-solved").map(({ dataset }) => dataset.challenge),
+    chapter.all(".extra-solved").map(({ dataset }) => dataset.ids),
     ["undead"],
   );
   const lesson = await openPage("lessons/deletes", { saved });

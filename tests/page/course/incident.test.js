@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openPage } from "../../support/page/page.js";
 
-const openCase = () => openPage("incidents/two-copies", { isReady: (page) => page.all("g.node").length > 0 });
+const showsCase = (page) => page.all("g.node").length > 0;
+const openCase = () => openPage("incidents/two-copies", { isReady: showsCase });
 
 /** @param {Awaited<ReturnType<openCase>>} page @param {string} value */
 const pick = (page, value) => page.press(`#choices input[value=${value}]`);
@@ -11,7 +12,7 @@ const pick = (page, value) => page.press(`#choices input[value=${value}]`);
 /** @param {Awaited<ReturnType<openCase>>} page */
 const goToEnd = (page) => page.fill("#scrub", page.one("#scrub").max);
 
-test("the symptom comes first, and the report last", async () => {
+test("the symptom comes first, and the report last, also after a reload", async () => {
   const page = await openCase();
   await page.shows("#caption", "Ben’s read fails");
   await page.gone("#ending");
@@ -23,6 +24,8 @@ test("the symptom comes first, and the report last", async () => {
     await page.press("#go");
   }
   await page.shows("#ending", "From a report on Grafana Mimir");
+  await page.goto("course/quorums", () => page.all(".extra-solved[data-ids=two-copies]").length > 0);
+  await page.goto("incidents/two-copies", () => page.all("#ending").length > 0);
   await page.press("#again");
   await page.shows("#asks", "Why did they fail?");
   await page.gone("#verdict b");

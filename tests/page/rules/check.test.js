@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ChapterCheck } from "../../../static/js/course/check.js";
 import { Progress } from "../../../static/js/learner/progress.js";
+import { parseLesson } from "../../../static/js/learner/work_records.js";
 
 const ID = "questions-scale";
 const KINDS_OF_3_1 = ["across_partition", "gossip_rounds", "across_datacenters", "choose_levels"];
@@ -68,7 +69,7 @@ test("progress in a new kind can be exported, and stays with it if the check cha
   check.record(0, { isRight: true, choice: 0 });
   check.record(1, { isRight: false, choice: 1 });
   const imported = new Progress(null);
-  imported.merge(JSON.stringify(progress.all()));
+  imported.change(ID, () => parseLesson(progress.lesson(ID)));
   assert.deepEqual(needsOf(new ChapterCheck(imported, ID, ["merkle_trees", "newer", "ring_walk"])), [3, 1, 0]);
 });
 

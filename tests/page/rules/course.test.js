@@ -135,7 +135,7 @@ test("a forgotten room stays forgotten after reconnecting", () => {
 test("after a reset in another tab, progress starts again from what's on screen", () => {
   const course = returning({ step: "guess", reached: 3 });
   course.enter("one");
-  course.progress.reset("quorums");
+  course.progress.lessons.clear();
   course.hint();
   const { step, reached, room, hints } = course.known;
   assert.deepEqual([step, reached, room, hints], ["guess", 1, "one", { guess: 1 }]);
