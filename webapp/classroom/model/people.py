@@ -74,6 +74,11 @@ class Member(Struct):
     def is_erased(self) -> bool:
         return self.removed and self.name == anonymous_name(self.id)
 
+    @property
+    def is_kept_out(self) -> bool:
+        """Whether they were removed, and not just merged or found to be staff."""
+        return self.removed and self.merge is None and not self.is_staff
+
     def was_at_lecture(self, at_ms: int) -> bool:
         """Return True if they came to the live class that took place around this time."""
         return any(abs(at_ms - came_ms) <= LECTURE_MS for came_ms in self.attended)

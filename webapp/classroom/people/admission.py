@@ -196,8 +196,9 @@ def _must_ask_to_return(state: ClassState, earlier: Member, *, is_taught: bool) 
         return False
     has_many_devices = earlier.claim is not None or len(state.people.claimants(earlier)) >= DEVICES_MAX
     can_come_from_platform = earlier.id in state.people.users.values()
-    # At home, no one would answer. But someone who was just removed from a lecture mustn't come back this way.
-    return is_taught or has_many_devices or can_come_from_platform
+    # At home, no one would answer. But someone who was removed mustn't come back under a classmate's name.
+    has_removed = any(member.is_kept_out for member in state.people.members.values())
+    return is_taught or has_many_devices or can_come_from_platform or has_removed
 
 
 def _token_id(idempotency_key: str, student_name: str) -> str:

@@ -34,7 +34,10 @@ def set_own_id(state: ClassState, sender: Member, author: str | None, typed_id: 
 
 def remove_members(state: ClassState, member_ids: tuple[str, ...]) -> list[Event]:
     members = [state.people.student(member_id, "members") for member_id in dict.fromkeys(member_ids)]
-    new_events: list[Event] = [events.MemberRemoved(member.id) for member in members]
+    # These only got in as one of them.
+    devices = [other for other in state.people.students if other.skipped_door and other.claim in member_ids]
+    removed_ids = dict.fromkeys(member.id for member in members + devices)
+    new_events: list[Event] = [events.MemberRemoved(member_id) for member_id in removed_ids]
     if members and state.people.door == "open":
         # Otherwise, they could just come back.
         new_events.append(events.DoorSet("ask"))

@@ -55,13 +55,23 @@ def test_a_few_new_devices_get_through_a_closed_door_but_not_into_the_earlier_re
     assert hall.state.people.members[thief.actor].removed
 
 
-def test_someone_who_was_removed_from_a_lecture_cannot_return_under_a_classmates_name(hall: Hall) -> None:
+def test_someone_who_was_removed_cannot_stay_on_another_device_or_return_under_a_classmates_name(hall: Hall) -> None:
     hall.join("Anna")
-    hall.teach(SANDBOX, c.RemoveMembers((hall.join("Troll").actor,)))
+    troll = hall.join("Troll")
+    hall.teach(c.SetDoor("ask"))
+    returns(hall, "Troll")
+    hall.teach(c.RemoveMembers((troll.actor,)))
+    assert [student.name for student in hall.state.people.students] == ["Anna"]
     wait = waits(hall, "Anna", returning=True)
     hall.teach(c.Admit((wait.number,), admit=False))
     with pytest.raises(Refused, match="not_admitted"):
         hall.classes.join(hall.id, JoinRequest("Anna", True, wait.ticket))
+
+
+def test_during_a_lecture_a_new_device_waits_for_the_teacher(hall: Hall) -> None:
+    hall.join("Anna")
+    hall.teach(SANDBOX, c.SetDoor("ask"))
+    waits(hall, "Anna", returning=True)
 
 
 @pytest.mark.parametrize(("name", "returning"), [("Anna", True), ("Someone", False)])
