@@ -16,7 +16,17 @@ const CLOSED_MS = 1000;
 /** Refusals that mean that a room can never be joined. */
 const ROOM_GONE = new Set(["unknown_room", "log_outdated", "unknown_scenario", "is_recording", "invalid"]);
 /** Refusals that mean that an access token is no longer valid. */
-const ACCESS_ENDED = new Set(["invalid", "bad_token", "unknown_class", "revoked", "removed", "class_outdated"]);
+const ACCESS_ENDED = new Set([
+  "invalid",
+  "bad_token",
+  "unknown_class",
+  "revoked",
+  "removed",
+  "class_outdated",
+  "signed_out",
+  "link_ended",
+  "unknown_student",
+]);
 /** Refusals that mean that the class may have moved to another room. Its next update says where. */
 export const ELSEWHERE = new Set(["not_your_room", "unknown_room"]);
 /** Requests for a user's action that no one repeats, and whose callers don't report a missing answer. */

@@ -213,7 +213,8 @@ def test_each_user_is_one_student_until_their_data_is_erased(tool: Server, platf
     school.connect()
     first = school.launch("user-4711", name="Lovelace, Ada <b>", id="S-1815")
     token = first.token()
-    assert school.launch("user-4711", link=tool.address, custom=school.link.partition("=")[2]).token() == token
+    again = school.launch("user-4711", link=tool.address, custom=school.link.partition("=")[2]).token()
+    assert school.known.ask("GET", "me", token=again) == school.known.ask("GET", "me", token=token)
     for user, name in (("u2", "Lovelace, Ada <b>"), ("u3", "\u202e!"), ("u4", "x" * 99), ("u5", "x" * 99)):
         school.launch(user, name=name).token()
     assert school.ids() == {"Lovelace Ada b": "S-1815"} | dict.fromkeys(

@@ -193,7 +193,7 @@ class EventFuzz:
 
     def _token_of(self, attendee: Attendee) -> str:
         role: Any = ROLES[attendee.name]
-        token = self._classes.tokens.issue(self._class_id, self._state, role, *filter(None, [attendee.member]))
+        token = self._classes.link(self._class_id, self._state, role, *filter(None, [attendee.member]))
         self._roles_by_token[token] = role
         return token
 

@@ -221,6 +221,8 @@ class FullClass:
         bodies = {
             "classes": {"title": "Next term", "copy_of": token},
             "mine": {"tokens": [token] * 100},
+            "link": {"tokens": [token] * 100},
+            "sign-out": {"tokens": [self.student] * 100, "keeps_links": True},
             "find": {"code": self.known.code},
             "members": {"code": self.known.code, "name": "Annabel", "returning": True},
             "commands": {"command": {"type": "rename_class", "title": "Mine"}},

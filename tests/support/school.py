@@ -26,6 +26,7 @@ from webapp.runs.commands import RoomCommand
 from webapp.runs.run import Run
 from webapp.server.jobs import Answer, Job
 from webapp.store.log_store import ClassEntry
+from webapp.store.session_store import SessionStore
 from webapp.store.sql_store import SqlClassStore
 
 LESSONS = built_in()
@@ -80,7 +81,8 @@ class School:
         self.site = Site(self.folder)
         self.site.wall_s = self._sites[-1].wall_s if self._sites else 0.0
         self._sites.append(self.site)
-        classes = Classes(SqlClassStore(self.site.store), self.site.rooms, LESSONS.get, run_job, self.now_ms)
+        stores = SqlClassStore(self.site.store), SessionStore(self.site.store.database)
+        classes = Classes(*stores, self.site.rooms, LESSONS.get, run_job, self.now_ms)
         classes.emit.append(lambda event, value, to: self.emitted.append((event, value, to)))
         classes.on_access_ended.append(lambda sid, access, refused: self._end_access(classes, sid, access, refused))
         self.classes = classes

@@ -16,6 +16,7 @@ from werkzeug import Response
 
 from tests.support import ROOT
 from tests.support.term import Term
+from webapp.classroom.people.access import ENDING_LENGTH
 
 SCRIPT = ROOT / "tests" / "support" / "page" / "shared_computer.js"
 CHALLENGE = "challenge-slow_mail"
@@ -98,6 +99,9 @@ class SharedComputer:
         """Act, and check whose work has arrived. It may follow a student to a new link with the same name."""
         self.pages.receipts.clear()
         result = self.pages.do(*action)
+        # A browser's session ends like the link that it came from.
+        links = {token[-ENDING_LENGTH:]: token for token in self.term.issued}
+        self.pages.receipts[:] = [(receipt, links[token[-ENDING_LENGTH:]]) for receipt, token in self.pages.receipts]
         self._is_fresh &= action[0] in ("plant", "quit", "contents")
         for receipt, token in self.pages.receipts:
             name = self._name_of(token)

@@ -15,11 +15,14 @@ from engine.model.outcomes import Refused
 from webapp.accounts.passwords import Passwords
 from webapp.i18n.text_validation import line, lookalike_key
 from webapp.server.limits.retention import DAY_MS, wall_ms
+from webapp.server.listeners import Listeners
 from webapp.server.monitoring import decorated
 from webapp.server.requests import register_status
 from webapp.settings import SignUp
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.log_store import StoreFailed
+from webapp.store.session_keys import generation_key, session_key
+from webapp.store.session_store import SessionStore
 
 NAME_MAX = 80
 
@@ -55,6 +58,23 @@ class Visitor(Struct, frozen=True):
     browser: str = ""
 
 
+class AccountSession(Struct, frozen=True):
+    """One ``browser``'s session in a generation of an account."""
+
+    account: str
+    generation: int
+    browser: str = ""
+
+    @property
+    def key(self) -> str:
+        return session_key("browser", self.account, self.generation, self.browser)
+
+    @property
+    def keys(self) -> tuple[str, ...]:
+        """It works until one of these has ended."""
+        return self.key, generation_key(self.account, self.generation)
+
+
 class LoginThrottle:
     """Limit guesses of passwords, but don't let them lock out the account's owner. Each process counts separately.
 
@@ -83,9 +103,17 @@ class LoginThrottle:
 
 
 class Accounts:
-    """All accounts of a site. The methods of its ``store`` hold ``lock``, which guards the database."""
+    """All accounts of a site. The methods of its ``store`` hold ``lock``, which guards the database.
 
-    def __init__(self, store: AccountStore, sign_up: SignUp, lock: AbstractContextManager[object]) -> None:
+    Attributes:
+        on_signed_out: Called after this process has ended sessions.
+    """
+
+    def __init__(
+        self, store: AccountStore, sessions: SessionStore, sign_up: SignUp, lock: AbstractContextManager[object]
+    ) -> None:
+        self.on_signed_out: Listeners[[]] = Listeners()
+        self._sessions = decorated(sessions, _guard(lock))
         self.sign_up_mode = sign_up
         self.passwords = Passwords()
         self.store = decorated(store, _guard(lock))
@@ -150,7 +178,9 @@ class Accounts:
         """
         self.check_password(account, password, visitor)
         hashed = self.passwords.hashed(new, "new")
-        return self.store.end_sessions(account.id, hashed)
+        generation = self.store.end_sessions(account.id, hashed)
+        self.on_signed_out()
+        return generation
 
     def check_password(self, account: AccountRow, password: str, visitor: Visitor) -> None:
         """Ask for the password again before something that can't be undone.
@@ -173,6 +203,7 @@ class Accounts:
         digest = self._check_reset_link(token)
         hashed = self.passwords.hashed(new)
         account = self.store.reset_password(digest, hashed, wall_ms())
+        self.on_signed_out()
         if account.deactivated:
             raise Refused("account_deactivated")
         return account
@@ -217,12 +248,17 @@ class Accounts:
 
     # Sessions
 
-    def signed_in(self, account_id: str, generation: int) -> AccountRow | None:
+    def signed_in(self, session: AccountSession) -> AccountRow | None:
         """Return a session's account, or None if the session has ended. Raises Refused("not_stored")."""
-        account = self.store.account(account_id)
-        if account is None or account.deactivated or account.generation != generation:
+        account = self.store.account(session.account)
+        if account is None or account.deactivated or account.generation != session.generation:
             return None
-        return account
+        return None if self._sessions.ended(session.keys) else account
+
+    def sign_out(self, session: AccountSession) -> None:
+        """End a session, with the tokens that it has been given. Raises Refused("not_stored")."""
+        self._sessions.end([session.key])
+        self.on_signed_out()
 
     def _check_invitation(self, invitation: str) -> str | None:
         """Return the digest of a valid invitation, or None if anyone can sign up. Raises Refused("not_invited")."""

@@ -1,7 +1,7 @@
 """Account pages, their sessions, and the privacy page. The forms work without JavaScript.
 
-A session is a signed cookie with the account, its generation, and a token for forms. Only visitors of the account pages
-get one.
+A session is a signed cookie with the account, its generation, the browser's ID, and a token for forms. Only visitors of
+the account pages get one.
 """
 
 import hmac
@@ -18,7 +18,7 @@ from flask.sessions import SecureCookieSessionInterface
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine.model.outcomes import Refused
-from webapp.accounts.accounts import NAME_MAX, Accounts, Visitor
+from webapp.accounts.accounts import NAME_MAX, Accounts, AccountSession, Visitor
 from webapp.accounts.passwords import PASSWORD_MAX, PASSWORD_MIN
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
@@ -30,6 +30,7 @@ from webapp.server.http.security import address
 from webapp.server.requests import Done, http_status
 from webapp.server.site import Site, site
 from webapp.store.account_store import AccountRow, AccountStore
+from webapp.store.session_store import SessionStore
 
 COOKIE = "quorumscope_session"
 IDLE_DAYS = 30
@@ -41,7 +42,7 @@ FORM_TOKEN = "form_token"
 # With this form field, a page only asks whether its link still works.
 _CHECK_ONLY = "check_only"
 
-# The account that this browser last signed in to, and a random ID for the browser. They stay after signing out, so that
+# The account that this browser last signed in to, and the ID of that session. They stay after signing out, so that
 # other people's guesses don't keep its owner out (see ``LoginThrottle``).
 BROWSER = "browser"
 
@@ -77,7 +78,8 @@ def _set_up(site: Site) -> None:
     app.jinja_env.globals["site_settings"] = settings  # type: ignore[assignment]
     if settings.accounts == "none":
         return
-    site.add(Accounts(AccountStore(site.store.database), settings.sign_up, site[Rooms].lock))
+    database = site.store.database
+    site.add(Accounts(AccountStore(database), SessionStore(database), settings.sign_up, site[Rooms].lock))
     site.closing.callback(site[Accounts].passwords.pool.close)
     app.register_blueprint(account_pages)
     app.register_blueprint(password_pages if settings.accounts == "password" else provider_pages)
@@ -101,13 +103,18 @@ def _set_up(site: Site) -> None:
 def signed_in() -> AccountRow | None:
     """Return the account that is signed in, if any. Raises Refused("not_stored")."""
     if "account" not in g and Accounts in site() and "generation" in session:
-        g.account = accounts().signed_in(session["account"], session["generation"])
+        g.account = accounts().signed_in(account_session())
         if g.account is None:
-            end_session()
+            _forget_session()
         elif session.get("day") != _today():
             # Any change to the session renews its cookie.
             session["day"] = _today()
     return g.get("account")
+
+
+def account_session() -> AccountSession:
+    """Return the session in the request's cookie. It must have one."""
+    return AccountSession(session["account"], session["generation"], _visitor().browser)
 
 
 def require_account() -> AccountRow:
@@ -119,6 +126,7 @@ def require_account() -> AccountRow:
 
 def begin_session(account: AccountRow, generation: int | None = None, *, is_remembered: bool = False) -> None:
     """Start a new session. Clear the old one, because it may contain data that someone else has planted."""
+    end_session()
     session.clear()
     session.permanent = is_remembered
     session.update(account=account.id, generation=generation or account.generation, day=_today())
@@ -127,7 +135,14 @@ def begin_session(account: AccountRow, generation: int | None = None, *, is_reme
 
 
 def end_session() -> None:
-    """Sign out, but remember which account this browser has used."""
+    """Sign out. No copy of the cookie works after this. Raises Refused("not_stored")."""
+    if "generation" in session:
+        accounts().sign_out(account_session())
+    _forget_session()
+
+
+def _forget_session() -> None:
+    """Clear the cookie, but remember which account this browser has used."""
     remaining = {name: session[name] for name in (BROWSER, "_permanent") if name in session}
     session.clear()
     session.update(remaining)

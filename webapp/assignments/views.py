@@ -334,7 +334,7 @@ def student_results(class_id: str, member: str) -> JsonResponse[answers.StudentD
     """Return a student's live answers, and their access token, in case they've lost it."""
     allowed(class_id, "manage")
     state = site()[Classes].state(class_id)
-    token = site()[Classes].tokens.issue(class_id, state, "student", state.people.student(member).id)
+    token = site()[Classes].link(class_id, state, "student", state.people.student(member).id)
     all_answers = results.live_answers(state, site()[Rooms].yield_control)
     was_right = {poll.number: is_right for voter, poll, is_right in all_answers if voter == member}
     read_state = site()[Classes].reader(class_id)

@@ -103,7 +103,9 @@ class ClassSummary(Struct, frozen=True):
         platform: The title of its course on a learning platform, if it's connected.
         may_be_new_term: Whether that course seems to have been reset, so that the teacher has to choose.
         other_account: The name of someone else's account that has added the class with the link for teachers.
-        projector: The projector's access token.
+        link: The token of the link for teachers.
+        projector: The token of the link for the projector.
+        own_projector: A projector's token that ends when this teacher signs out.
         next_token: The teachers' token if they replace their link.
         deleted_chapters: The titles of the chapters that can be restored, by ID.
         kept_days: How long the class stays if no one uses it.
@@ -120,7 +122,9 @@ class ClassSummary(Struct, frozen=True):
     platform: str | None
     may_be_new_term: bool
     other_account: str | None
+    link: str
     projector: str
+    own_projector: str
     next_token: str
     deleted_chapters: dict[str, str]
     kept_days: int
@@ -190,6 +194,19 @@ class ClassToken(Struct, frozen=True):
 
     id: str
     token: str
+
+
+class SessionToken(Struct, frozen=True):
+    """The access token for one browser."""
+
+    token: str
+
+
+class OwnLinks(Struct, frozen=True):
+    """The token of someone's ``link``, and of the one that works after a sign-out. It may be the same."""
+
+    link: str
+    next_link: str
 
 
 class AccountClasses(Struct, frozen=True):

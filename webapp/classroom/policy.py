@@ -34,6 +34,9 @@ class ClassPolicy:
         if isinstance(request, Seen | Enter):
             return handle(viewer, request)
         access = self._site[ClassSockets].access[viewer.sid]
+        if access.parents:
+            # Any process can end an account's session. This one would only notice within a second.
+            self._site[Classes].sessions.refresh([access])
         self._check(access, viewer.room, event, request)
         answer = handle(viewer, request)
         if isinstance(request, SendCommand) and isinstance(request.command, Traffic):

@@ -34,9 +34,10 @@ from webapp.classroom.model.state import ClassState, ReadState
 from webapp.classroom.own_chapters import editing
 from webapp.classroom.own_chapters.own_lessons import ParsedLessons, class_of
 from webapp.classroom.own_chapters.pictures import ReadPicture, chapter_with_pictures, without_pictures
-from webapp.classroom.people import admission
-from webapp.classroom.people.access import TOKEN_SECRET, Access, Tokens, allow, check, current
+from webapp.classroom.people import admission, sessions
+from webapp.classroom.people.access import TOKEN_SECRET, Access, Tokens, allow, check, current, first_link
 from webapp.classroom.people.admission import new_token_id
+from webapp.classroom.people.permissions import Role
 from webapp.i18n.text_validation import line
 from webapp.lessons.lesson import Lesson
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
@@ -48,6 +49,7 @@ from webapp.server.memory import CLASS, Reservation, memory_full
 from webapp.store.log_store import ClassEntry, ClassRow, CodeTaken, SeqTaken, StoreFailed
 
 if TYPE_CHECKING:
+    from webapp.store.session_store import SessionStore
     from webapp.store.sql_store import SqlClassStore
 
 # In events. A term of 300 students has about half as many. Hand-ins have their own limits, and are never refused here.
@@ -103,6 +105,7 @@ class Classes:
     """
 
     store: SqlClassStore
+    session_store: SessionStore
     rooms: Rooms
     lesson: Callable[[str], Lesson]
     run_job: Callable[[Job], Answer]
@@ -118,6 +121,7 @@ class Classes:
         self.on_access_ended: Listeners[[str, Access, Refused]] = Listeners()
         self.on_account_removed: Listeners[[str]] = Listeners()
         self.tokens = Tokens(self.store.secret(TOKEN_SECRET))
+        self.sessions = sessions.Sessions(self.session_store, self.rooms.lock)
         self._picture_secret = self.store.secret("pictures")
         self._own_lessons = ParsedLessons()
         self.loaded = Owned[Classroom](self.store, self.rooms.lock)
@@ -185,7 +189,15 @@ class Classes:
                 state, classroom.waiting, request, now_s, is_taught=classroom.is_taught
             )
             self.record(class_id, member, join_events)
-            return self.tokens.issue(class_id, state, "student", member)
+            return self.link(class_id, state, "student", member)
+
+    def link(self, class_id: str, state: ClassState, role: Role, member: str | None = None) -> str:
+        """Return the token of the link that works now for a role or a student. Raises StoreFailed."""
+        return self.tokens.sign(next(self.sessions.links(first_link(class_id, state, role, member))))
+
+    def new_session(self, class_id: str, state: ClassState, role: Role, member: str | None = None) -> str:
+        """Return a token for one browser. Signing out ends it, even if it has stayed in the browser's history."""
+        return self.tokens.sign(sessions.begin(first_link(class_id, state, role, member)))
 
     def by_code(self, code: str) -> str:
         """Return the ID of the class with this join code. Raises Refused("unknown_code")."""
@@ -201,10 +213,20 @@ class Classes:
         """Return the access that a token gives. Call this without the lock.
 
         Raises:
-            Refused: bad_token, or like ``preload`` and ``access.check``.
+            Refused: bad_token, or like ``verified``.
         """
-        access = self.tokens.read(token)
-        return current(access, self.preload(access.class_id).state)
+        return self.verified(self.tokens.read(token))
+
+    def verified(self, access: Access) -> Access:
+        """Return what a token's access is now. Call this without the lock.
+
+        Raises:
+            Refused: like ``preload``, ``access.check``, and ``Sessions.check``.
+        """
+        access = current(access, self.preload(access.class_id).state)
+        self.sessions.refresh([access])
+        self.sessions.check(access)
+        return access
 
     def principal(self, access: Access) -> str:
         """Return whose time and memory an access uses, or "" if it has ended.
@@ -217,6 +239,7 @@ class Classes:
             return access.principal if self._exists_in(minute, access.class_id) else ""
         try:
             current(access, classroom.state)
+            self.sessions.check(access)
         except Refused:
             return ""
         return access.principal
@@ -448,6 +471,7 @@ class Classes:
             self._count_memory(wall_s)
             if self.loaded.is_check_due(wall_s):
                 self._reconnect(self.loaded.forget_lost())
+                self.disconnect_signed_out()
 
     def _reconnect(self, lost: dict[str, Classroom]) -> None:
         """Ask everyone to reconnect who is in a class that this process no longer has."""
@@ -500,6 +524,7 @@ class Classes:
 
     def allow(self, access: Access, action: str, room: str | None = None, client: str | None = None) -> None:
         """Raise Refused if an action isn't allowed. For the arguments, see ``access.allow``."""
+        self.sessions.check(access)
         allow(self.state(access.class_id), self.rooms, access, action, room, client)
 
     def do(self, access: Access, command: ClassCommand) -> str | None:
@@ -550,7 +575,7 @@ class Classes:
                 self.on_account_removed(access.class_id)
             ended = admission.end_leaked_access(state, command)
             self.record(access.class_id, access.actor, [events.LinkReplaced(token_id), *ended])
-            return self.tokens.issue(access.class_id, state, "teacher")
+            return self.link(access.class_id, state, "teacher")
 
     def save_chapter(
         self, access: Access, chapter_id: str | None, checked: ClassChapter, version: int | None = None
@@ -612,11 +637,28 @@ class Classes:
             return event
         return msgspec.structs.replace(event, stage=events.RoomMoment(room, at_us, self.rooms.log_length(room)))
 
+    def sign_out(self, class_id: str, accesses: Iterable[Access]) -> None:
+        """End links and sessions of a class, and close their connections. Raises StoreFailed."""
+        with self.rooms.lock:
+            self.sessions.end(accesses)
+            if classroom := self.loaded.get(class_id):
+                self._disconnect_revoked(classroom)
+
+    def disconnect_signed_out(self) -> None:
+        """Disconnect everyone whose session has ended, in this process or in another."""
+        # If the store fails, the next tick tries again.
+        with self.rooms.lock, suppress(StoreFailed):
+            classrooms = list(self.loaded.values())
+            if self.sessions.refresh(access for classroom in classrooms for access in classroom.here.values()):
+                for classroom in classrooms:
+                    self._disconnect_revoked(classroom)
+
     def _disconnect_revoked(self, classroom: Classroom) -> None:
         """Disconnect everyone whose access token is no longer valid."""
         for sid, access in list(classroom.here.items()):
             try:
                 check(access, classroom.state)
+                self.sessions.check(access)
             except Refused as refused:
                 self.on_access_ended(sid, access, refused)
 

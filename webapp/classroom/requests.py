@@ -11,6 +11,7 @@ from webapp.server.requests import SocketRequest, register_status
 register_status(403, "door_closed", "class_full", "not_admitted", "id_is_fixed")
 register_status(403, "bad_token", "revoked", "unknown_student", "removed", "merged", "not_in_class", "not_your_room")
 register_status(403, "teachers_only", "students_only", "viewers_cannot_act", "not_local", "forwarded_port")
+register_status(403, "signed_out", "link_ended")
 register_status(404, "unknown_code", "unknown_class", "unknown_chapter", "unknown_overlay")
 register_status(409, "class_outdated", "name_taken", "id_taken", "stale_chapter")
 register_status(429, "too_many_guesses")

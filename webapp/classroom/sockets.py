@@ -43,6 +43,7 @@ class ClassSockets:
         # Hold the lock, so that access can't be revoked between the check and entering.
         with self._rooms.lock:
             access = current(access, self._classes.state(access.class_id))
+            self._classes.sessions.check(access)
             # This can be refused, so do it before the connection changes.
             self._classes.use(access.class_id)
             if viewer.sid not in self._room_sockets.viewers:

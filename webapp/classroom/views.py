@@ -18,7 +18,7 @@ from msgspec import Meta, Struct, structs
 from engine import SCENARIOS
 from engine.model.outcomes import Refused
 from webapp.accounts.accounts import Accounts
-from webapp.accounts.views import accounts, require_account, signed_in, with_account
+from webapp.accounts.views import account_session, accounts, require_account, signed_in, with_account
 from webapp.classroom import answers
 from webapp.classroom.jobs import CHALLENGES, PoseQuestion, public_challenge
 from webapp.classroom.lecture import overlays
@@ -38,8 +38,8 @@ from webapp.classroom.model.state import ClassState, ReadState
 from webapp.classroom.own_chapters.checking import NOTES_MAX, checked
 from webapp.classroom.own_chapters.own_lessons import CheckedLesson, CheckLesson
 from webapp.classroom.own_chapters.pictures import chapter_with_pictures, item_with_pictures, text_with_pictures
-from webapp.classroom.people import cookies
-from webapp.classroom.people.access import Access, check, current
+from webapp.classroom.people import cookies, sessions
+from webapp.classroom.people.access import Access, check, first_link
 from webapp.classroom.people.admission import JoinRequest, MustWait, as_typed, new_token_id
 from webapp.classroom.people.personal_data import (
     EXPORT_VERSION,
@@ -84,6 +84,7 @@ from webapp.server.site import Site, arguments, bearer_token, body, site
 from webapp.settings import ServerSettings
 from webapp.store.account_store import AccountRow
 from webapp.store.log_store import StoreFailed
+from webapp.store.session_store import SessionStore
 from webapp.store.sql_store import SqlClassStore
 
 feature = Feature("classroom", requests=CLASS_REQUESTS)
@@ -113,6 +114,9 @@ LIMITS = {
 }
 
 TOKENS_MAX = 100
+
+# Each session that ends is stored, so one link mustn't make any number of them.
+SESSIONS_PER_LINK = "1000/day"
 
 
 class CreateClass(Struct, frozen=True, forbid_unknown_fields=True):
@@ -185,6 +189,12 @@ class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
     tokens: Annotated[list[Annotated[str, Meta(max_length=TOKEN_MAX)]], Meta(max_length=TOKENS_MAX)]
 
 
+class SignOut(StoredTokens, frozen=True):
+    """The ``tokens`` to end. Their stubs are enough. If it ``keeps_links``, only the sessions among them end."""
+
+    keeps_links: bool = False
+
+
 class Sandbox(Struct, frozen=True, forbid_unknown_fields=True):
     """A sandbox at a moment, by default now."""
 
@@ -212,6 +222,7 @@ def _set_up(site: Site) -> None:
     store = site.monitored(SqlClassStore(site.store))
     classes = Classes(
         store,
+        site.monitored(SessionStore(site.store.database)),
         site[Rooms],
         lessons.get,
         run_job,
@@ -227,6 +238,7 @@ def _set_up(site: Site) -> None:
     site.picked_texts["editor.right"] = ["question.choice.", "question.why."]
     if Accounts in site:
         classes.on_account_removed.append(site[Accounts].store.remove_class)
+        site[Accounts].on_signed_out.append(classes.disconnect_signed_out)
     site.ticks.append(classes.tick)
     site.closing.callback(classes.close)
     site.metrics.gauge("classes_loaded", "Classes in memory.", lambda: len(classes.loaded))
@@ -294,7 +306,7 @@ def allowed(class_id: str, action: str) -> Access:
     access = classes.tokens.read(bearer_token())
     if access.class_id != class_id:
         raise Refused("bad_token", "token")
-    access = current(access, classes.preload(class_id).state)
+    access = classes.verified(access)
     classes.allow(access, action)
     # Becoming the owner is a write. Results can still be read if the disk is full.
     with suppress(StoreFailed):
@@ -453,7 +465,7 @@ def why_not_create() -> str | None:
 def create() -> JsonResponse[answers.CreatedClass]:
     """Create a class. Returns its ID, its join code, and the access token for its teachers.
 
-    If an account is signed in, the class belongs to it, and the answer names it.
+    If an account is signed in, the class belongs to it, and the answer names it. The token then ends with its session.
     """
     if code := why_not_create():
         raise Refused(code)
@@ -466,7 +478,10 @@ def create() -> JsonResponse[answers.CreatedClass]:
         source = classes.access(form.copy_of)
         classes.allow(source, "manage")
         source_id = source.class_id
-    return JsonResponse(create_class(form.title, source_id, signed_in()))
+    created = create_class(form.title, source_id, signed_in())
+    if created.account:
+        created = structs.replace(created, token=_account_token(classes.tokens.read(created.token)))
+    return JsonResponse(created)
 
 
 def create_class(title: str, source_id: str | None, account: AccountRow | None) -> answers.CreatedClass:
@@ -522,6 +537,50 @@ def exchange_cookies() -> JsonResponse[list[cookies.KeptToken]]:
     return response
 
 
+@feature.post("/classes/<class_id>/session")
+def begin_session(class_id: str) -> JsonResponse[answers.SessionToken]:
+    """Trade the token of a link for one that can be signed out alone."""
+    access = allowed(class_id, "identify")
+    RateLimit("too_many_tries", SESSIONS_PER_LINK, site().limits.addresses).hit(access.principal)
+    token = site()[Classes].tokens.sign(sessions.begin(access), like=bearer_token())
+    return JsonResponse(answers.SessionToken(token))
+
+
+@feature.post("/classes/<class_id>/sign-out")
+def end_sessions(class_id: str) -> JsonResponse[Done]:
+    """End links and sessions. This loads no class, so it also works after one was deleted."""
+    form = body(SignOut)
+    ended = [access for access in _of_stubs(class_id, form.tokens) if access.session or not form.keeps_links]
+    if ended:
+        site()[Classes].sign_out(class_id, ended)
+    return JsonResponse(Done())
+
+
+def _of_stubs(class_id: str, stubs: list[str]) -> list[Access]:
+    """Return what these stubs stand for in a class. Invalid ones have nothing to end, and mustn't stop a sign-out."""
+    accesses = []
+    for stub in stubs:
+        with suppress(Refused):
+            accesses.append(site()[Classes].tokens.read_stub(stub))
+    return [access for access in accesses if access.class_id == class_id]
+
+
+@feature.post("/classes/<class_id>/link")
+def own_links(class_id: str) -> JsonResponse[answers.OwnLinks]:
+    """Return the link that signs the same person in on another device, now and once these tokens have ended."""
+    access = allowed(class_id, "identify")
+    ending_keys = {ending.key for ending in _of_stubs(class_id, body(StoredTokens).tokens)}
+    classes = site()[Classes]
+    state = classes.state(class_id)
+    # If a merge is undone, the link mustn't stay with the other student.
+    first = first_link(class_id, state, access.role, access.merged_from or access.member)
+    # The link may have been replaced while this request was waiting. Then it mustn't get the new one.
+    check(access, state)
+    link = next(classes.sessions.links(first))
+    next_link = next(later for later in classes.sessions.links(first) if later.key not in ending_keys)
+    return JsonResponse(answers.OwnLinks(classes.tokens.sign(link), classes.tokens.sign(next_link)))
+
+
 @feature.get("/classes/<class_id>/me")
 def identify(class_id: str) -> JsonResponse[answers.TokenIdentity]:
     """Return whose token the request has."""
@@ -541,10 +600,13 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
     state = classroom.state
     site()[JoinLimits].note_use(request.remote_addr or "", classroom.row.code or "")
     other_account = _other_account(class_id, state)
+    link = classes.link(class_id, state, "teacher")
+    projector_link = classes.link(class_id, state, "viewer")
     # The link may have been replaced while this request was waiting. Then it mustn't get the new one.
     check(access, state)
     is_empty = not (state.people.members or state.coursework.known_items or state.platform.course)
-    next_access = Access(class_id, "teacher", token_id=state.token_id, next_id=new_token_id())
+    next_access = structs.replace(access, token_id=state.token_id, next_id=new_token_id(), link_number=0)
+    own_projector = structs.replace(sessions.begin(first_link(class_id, state, "viewer")), parents=access.keys)
     deleted_titles = {
         chapter_id: versions[-1].chapter.title
         for chapter_id, versions in state.coursework.versions.items()
@@ -564,7 +626,9 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             platform=state.platform.title if state.platform.course else None,
             may_be_new_term=state.platform.new_term_sign is not None,
             other_account=other_account,
-            projector=classes.tokens.issue(class_id, state, "viewer"),
+            link=link,
+            projector=projector_link,
+            own_projector=classes.tokens.sign(own_projector),
             next_token=classes.tokens.sign(next_access),
             deleted_chapters=deleted_titles,
             kept_days=min(keep_days, KEEP_EMPTY_DAYS) if is_empty else keep_days,
@@ -869,7 +933,7 @@ def _managed(class_id: str) -> Classes:
 
 @feature.get("/account/classes")
 def account_classes() -> JsonResponse[answers.AccountClasses]:
-    """Return the account and a teacher's token for each of its classes, newest first."""
+    """Return the account and a teacher's token for each of its classes, newest first. They end with its session."""
     account_store = accounts().store
     account = require_account()
     classes = site()[Classes]
@@ -881,12 +945,19 @@ def account_classes() -> JsonResponse[answers.AccountClasses]:
             if error.code not in ("class_outdated", "unknown_class"):
                 raise
         else:
-            listed_classes.append(answers.ClassToken(class_id, classes.tokens.issue(class_id, state, "teacher")))
+            token = _account_token(first_link(class_id, state, "teacher"))
+            listed_classes.append(answers.ClassToken(class_id, token))
         classes.time_slice()
     # The account may have lost a class in the meantime, and mustn't get its new link.
     remaining = account_store.classes_of(account.id)
     listed_classes = [listed_class for listed_class in listed_classes if listed_class.id in remaining]
     return JsonResponse(answers.AccountClasses(answers.SignedIn(account.id, account.name), listed_classes))
+
+
+def _account_token(link: Access) -> str:
+    """Return a token that ends with the request's account session. It's the same for all of the browser's tabs."""
+    keys = account_session().keys
+    return site()[Classes].tokens.sign(structs.replace(link, session=keys[0], parents=keys))
 
 
 @feature.post("/classes/<class_id>/account")

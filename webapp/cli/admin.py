@@ -7,7 +7,7 @@ import sys
 import tempfile
 import zlib
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import closing, contextmanager, nullcontext, suppress
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import IO, Any, NamedTuple, TypeAlias
@@ -21,9 +21,10 @@ from webapp import system
 from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, create_link_token
 from webapp.classroom.model.events import ClassNamed, LinkReplaced, read_event, snake_case
 from webapp.classroom.model.state import ClassState, fold
-from webapp.classroom.people.access import TOKEN_SECRET, Tokens
+from webapp.classroom.people.access import TOKEN_SECRET, Tokens, first_link
 from webapp.classroom.people.admission import as_typed, new_token_id, replace_links
 from webapp.classroom.people.personal_data import erase_student, log_lines, read_log, student_export
+from webapp.classroom.people.sessions import Sessions
 from webapp.cli.console import fail, json_option, settings_or_fail
 from webapp.i18n.catalog import counted, sentence
 from webapp.i18n.text_validation import lookalike_key
@@ -37,6 +38,7 @@ from webapp.store.log_file import write_log
 from webapp.store.log_store import ClassRow, RoomInfo, StoreFailed
 from webapp.store.opening import database_file, open_database
 from webapp.store.schema import NoDatabase
+from webapp.store.session_store import SessionStore
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 from webapp.store.tables import secrets
 
@@ -171,7 +173,7 @@ def reopen(name: str) -> None:
 @click.argument("name")
 @yes_option
 def delete_account(name: str, yes: bool) -> None:
-    """Permanently delete an account. Its classes stay, and their access links still work."""
+    """Permanently delete an account. Its classes stay, and their links still work."""
     with _account(name) as (stores, row):
         if not yes:
             click.confirm(f"Permanently delete the account {row.name}?", abort=True)
@@ -264,7 +266,9 @@ def class_link(id_or_code: str, student: str | None, replace: bool, remove_accou
             store.append_as_operator(class_id, [msgspec.json.encode(event).decode() for event in events])
             state = _class_state(store, class_id)
         page, role = ("class", "student") if member_id else ("teach", "teacher")
-        token = Tokens(store.secret(TOKEN_SECRET)).issue(class_id, state, role, member_id)
+        sessions = Sessions(SessionStore(store.database), nullcontext())
+        link = next(sessions.links(first_link(class_id, state, role, member_id)))
+        token = Tokens(store.secret(TOKEN_SECRET)).sign(link)
         click.echo(f"{stores.settings.address}/{page}/{class_id}#{role}={token}")
 
 

@@ -9,6 +9,8 @@ from sqlalchemy.exc import IntegrityError
 from engine.model.outcomes import Refused
 from webapp.store.database import Database
 from webapp.store.rows import struct_of
+from webapp.store.session_keys import generation_key
+from webapp.store.session_store import end_keys
 from webapp.store.tables import account_classes, accounts, classes, invitations
 
 
@@ -99,6 +101,7 @@ class AccountStore:
     def delete_account(self, account_id: str) -> None:
         """Delete an account permanently. Its classes stay, but belong to no account."""
         with self._database.transaction() as connection:
+            _end_sessions(connection, account_id, {})
             connection.execute(delete(account_classes).where(account_classes.c.account == account_id))
             connection.execute(delete(invitations).where(invitations.c.account == account_id))
             connection.execute(delete(accounts).where(accounts.c.id == account_id))
@@ -174,4 +177,9 @@ def _end_sessions(connection: Connection, account_id: str, values: dict[str, Any
     """Increase an account's generation, and set these other ``values``. Return the new generation."""
     is_this_account = accounts.c.id == account_id
     connection.execute(update(accounts).where(is_this_account).values(generation=accounts.c.generation + 1, **values))
-    return int(connection.execute(select(accounts.c.generation).where(is_this_account)).scalar_one())
+    generation = int(connection.execute(select(accounts.c.generation).where(is_this_account)).scalar_one())
+    end_keys(connection, [generation_key(account_id, generation - 1)])
+    if "password" in values:
+        # An earlier link mustn't replace the new password.
+        connection.execute(delete(invitations).where(invitations.c.account == account_id))
+    return generation

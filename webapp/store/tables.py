@@ -181,7 +181,7 @@ platform_classes = _table(
     Column("class", SafeText, ForeignKey("classes.id"), primary_key=True),
 )
 
-# Values that work only once, such as nonces, and have been used.
+# Values that no longer work: nonces that have been used, and the keys of sessions that have ended.
 spent_values = _table(
     "spent_values",
     Column("digest", SafeText, primary_key=True),

@@ -3,11 +3,12 @@
  */
 
 import { keepAccountClasses, SIGNING_IN, syncAccount } from "../classroom/teacher_access.js";
-import { ClassRequests } from "../lib/class_requests.js";
+import { ClassRequests, linksOf } from "../lib/class_requests.js";
 import { byId, oneAtATime, onSubmit, showProblem } from "../lib/dom.js";
-import { fromAccount } from "../lib/sign_ins.js";
+import { fromAccount, personOf } from "../lib/sign_ins.js";
 import { writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
+import { endTraces, sendEndedTraces, storedTraces } from "../lib/traces.js";
 import { t } from "../lib/words.js";
 
 startReadingPage();
@@ -23,8 +24,7 @@ if (isForSigningIn) {
 }
 
 for (const form of document.querySelectorAll("form")) {
-  // A class of the account may have come by its link, and has to go with the others.
-  if (form.hasAttribute("data-forgets")) beforeSubmit(form, () => syncAccount(true).then(() => true));
+  if (form.hasAttribute("data-forgets")) beforeSubmit(form, endOpenedLinks);
   if (form.hasAttribute("data-keeps")) beforeSubmit(form, keepTokens);
   if (form.id === "everywhere") beforeSubmit(form, () => replaceLinks(form));
 }
@@ -61,6 +61,14 @@ function beforeSubmit(form, act) {
   onSubmit(form, oneAtATime(submit));
 }
 
+/** A class of the account may also have come by its link, which is still in the browser's history. */
+async function endOpenedLinks() {
+  await syncAccount(true);
+  endTraces(fromAccount().map(personOf).flatMap(storedTraces));
+  // If this fails, the next page tries again.
+  await sendEndedTraces();
+}
+
 /** Keep the access tokens of the account's classes in this browser when the account is deleted. */
 async function keepTokens() {
   const areStored = await keepAccountClasses();
@@ -73,17 +81,19 @@ async function keepTokens() {
  * @param {HTMLFormElement} form @returns {Promise<boolean>} true: none were chosen, so the form is enough
  */
 async function replaceLinks(form) {
-  const hasTokens = await syncAccount(true);
   const fields = new FormData(form);
   const students = fields.has("students");
-  if (!fields.has("links") && !students) return true;
+  if (!fields.has("links") && !students) return endOpenedLinks().then(() => true);
 
-  const classes = fromAccount();
+  const hasTokens = await syncAccount(true);
+  // The sessions end first, or one of them could fetch the new links. The account's tokens end with them.
+  const withLink = async (/** @type {{ id: string, token: string }} */ signIn) =>
+    new ClassRequests(signIn.id, (await linksOf(signIn)).link ?? "");
+  const classes = await Promise.all(fromAccount().map(withLink));
+  const hasLinks = hasTokens && classes.every(({ token }) => token);
+  const areSessionsEnded = hasLinks && (await submitInPlace(form))?.ok;
   const command = { type: "replace_link", students };
-  const replace = (/** @type {(typeof classes)[number]} */ { id, token }) =>
-    new ClassRequests(id, token).ask("commands", "POST", { command });
-  // The sessions end first, or one of them could fetch the new links.
-  const areSessionsEnded = hasTokens && (await submitInPlace(form))?.ok;
+  const replace = (/** @type {ClassRequests} */ requests) => requests.ask("commands", "POST", { command });
   const answers = areSessionsEnded ? await Promise.all(classes.map(replace)) : null;
   if (answers?.every((answer) => !("error" in answer))) location.reload();
   else showProblem(byId("everywhere-problem"), t("account.links_not_replaced"));

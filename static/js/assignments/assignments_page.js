@@ -9,10 +9,10 @@ import { button, copyField, onFields } from "../classroom/forms.js";
 import { entrance, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { addressFor, handInWaiting, resultText, studentRequests } from "../learner/hand_in.js";
 import { adoptSolutions } from "../learner/stored_work.js";
-import { fileName, moment, reasonOf, updateNames } from "../lib/class_requests.js";
+import { fileName, linksOf, moment, reasonOf, updateNames } from "../lib/class_requests.js";
 import { byId, download, setText } from "../lib/dom.js";
 import { sharedUrlOf } from "../lib/links.js";
-import { loadSignIns, removeSignIns, syncCookies } from "../lib/sign_ins.js";
+import { ending, loadSignIns, removeSignIns, syncCookies } from "../lib/sign_ins.js";
 import { platformFrame, readStored, writeStored } from "../lib/storage.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -29,6 +29,8 @@ const activity = new URLSearchParams(location.search).get("chapter") ?? readStor
 writeStored(ACTIVITY, activity, true);
 /** The token that this page has last seen working. */
 let workingToken = "";
+/** The token of the student's own link. Signing out on another device can change it. */
+let ownLink = "";
 
 /** Fetch the student's assignments and draw them, or say why they have no access. */
 async function load() {
@@ -38,10 +40,12 @@ async function load() {
   if (!("error" in sheet)) {
     if (workingToken !== requests.token) {
       workingToken = requests.token;
+      ownLink = "";
       adoptSolutions(requests, sheet.name);
       sendWaiting();
       await syncCookies();
     }
+    if (!platformFrame) ownLink ||= (await linksOf(requests)).link ?? "";
     return draw(sheet);
   }
   // Without a connection, what is on screen is still the best that the page has.
@@ -201,7 +205,7 @@ function about({ title, name, student_id, may_set_id, assignments }) {
     <button class="button">${t("class.save")}</button></div><small>${t("assignment.id_about")}</small></form>`;
   return html`<section class="card form">
     <h2>${name} <span class="soft">${student_id}</span></h2>${may_set_id ? idForm : nothing}
-    ${platformFrame ? nothing : copyField("own-link", t("assignment.own_link"), sharedUrlOf(`class/${id}#student=${requests.token}`), t("assignment.own_link_about"))}
+    ${ownLink ? copyField("own-link", t("assignment.own_link"), sharedUrlOf(`class/${id}#student=${ownLink}`), t("assignment.own_link_about")) : nothing}
     <address-warning></address-warning>
     <p class="row">${button(t("assignment.receipts"), saveReceipts)}</p>
   </section>`;
@@ -225,10 +229,13 @@ function goOn(next) {
 
 const link = new URLSearchParams(location.hash.slice(1));
 const entered = await entrance.enterClass(id, "student");
-if (entered.token && entered.token === link.get("student")) goOn(link.get("next"));
+if (entered.token && ending(entered.token) === ending(link.get("student") ?? "")) goOn(link.get("next"));
 await updateNames((signIn) => signIn.id === id && !signIn.isCurrent);
 void load();
 // The student comes back from an item, or has done one in another tab.
 addEventListener("pageshow", ({ persisted }) => persisted && load());
-addEventListener("focus", load);
+addEventListener("focus", () => {
+  ownLink = "";
+  void load();
+});
 setInterval(() => document.hidden || load(), LIVE_MS);

@@ -106,8 +106,8 @@ export class ClassDialogs {
   }
 
   get teacherLink() {
-    const { id, token } = this.page.requests;
-    return urlOf(`teach/${id}#teacher=${token}`);
+    const { requests, summary } = this.page;
+    return urlOf(`teach/${requests.id}#teacher=${summary.link}`);
   }
 
   /** On a shared laptop, only localhost lasts for a term. Other computers need today's address. */
@@ -121,7 +121,7 @@ export class ClassDialogs {
   saveLink() {
     const { dialog, page } = this;
     const done = () => {
-      noteLinkSaved(page.requests);
+      noteLinkSaved(page.requests.id, page.summary.link);
       dialog.box.close();
       page.draw();
     };
@@ -169,7 +169,7 @@ export class ClassDialogs {
     const account = fields.has("account") || (summary.other_account ?? shownAccount) !== shownAccount;
     const ended = { students: fields.has("students"), account, platform: fields.has("platform") };
     if (!(await this.send({ type: "replace_link", next_token, ...ended }))) return;
-    if (isLinkSaved(requests)) this.settings();
+    if (isLinkSaved(requests.id, this.page.summary.link)) this.settings();
     else this.saveLink();
   }
 

@@ -11,7 +11,7 @@ import { button } from "../classroom/forms.js";
 import { entrance, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { isLinkSaved } from "../classroom/teacher_access.js";
 import { resultText } from "../learner/hand_in.js";
-import { assignForWeek, day, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
+import { assignForWeek, day, ENDED, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
 import { byId, setText } from "../lib/dom.js";
 import { checkNetwork, whyUnreachable } from "../lib/links.js";
 import { keptUntil } from "../lib/retention.js";
@@ -61,7 +61,7 @@ class ClassPage {
     if ("error" in summary) {
       setText(byId("class-problem"), reasonOf(summary));
       // The page may be open on a computer that the teacher has left.
-      if (summary.error?.code === "revoked") {
+      if (ENDED.has(summary.error?.code ?? "")) {
         show(nothing, byId("class"));
         this.dialogs.dialog.box.close();
       }
@@ -187,7 +187,7 @@ class ClassPage {
         ? html`<div class="card small accent row notice"><span>${t("lti.maybe_new_term")}</span>
             ${dialogs.termButton(`${t("lti.choose_term")}…`)}</div>`
         : nothing,
-      isLinkSaved(this.requests)
+      isLinkSaved(this.requests.id, this.summary.link)
         ? nothing
         : notice(
             t(signIn?.lasts === "session" ? "results.save_link_now" : "class.save_link"),

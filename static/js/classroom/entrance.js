@@ -17,13 +17,34 @@ import {
   expectStudent,
   isSameName,
 } from "../learner/stored_work.js";
-import { ClassRequests, identify, mayRetry, reasonOf, updateNames, whoCanReturn } from "../lib/class_requests.js";
+import {
+  ClassRequests,
+  identify,
+  linksOf,
+  mayRetry,
+  reasonOf,
+  sessionFor,
+  updateNames,
+  whoCanReturn,
+} from "../lib/class_requests.js";
 import { toast } from "../lib/dom.js";
-import { addSignIn, loadSignIns, removeSignIns, signIns, tokenFor, updateSignIn } from "../lib/sign_ins.js";
+import {
+  addSignIn,
+  ending,
+  endWithSignOut,
+  leaveIfSignedOut,
+  loadSignIns,
+  removeSignIns,
+  signedPart,
+  signIns,
+  signOut,
+  tokenFor,
+  updateSignIn,
+} from "../lib/sign_ins.js";
 import { t } from "../lib/words.js";
 import { noteLinkSaved, syncAccount } from "./teacher_access.js";
 
-const CHECK_ACCOUNT_MS = 30_000;
+const CHECK_SESSION_MS = 5000;
 
 /** @param {string} id @param {Role} role */
 const currentIn = (id, role) => signIns().find((other) => other.isCurrent && other.id === id && other.role === role);
@@ -34,6 +55,35 @@ export function earlierStudents(id) {
   // After a new link, the list has the same student twice.
   const newest = inClass.filter((student) => student === inClass.find(({ name }) => name === student.name));
   return newest.filter(({ isCurrent }) => !isCurrent);
+}
+
+/** Up to version 4.0, all of a person's devices had the token of their link. @param {string} id @param {Role} role */
+async function replaceSharedToken(id, role) {
+  const signIn = currentIn(id, role);
+  if (!signIn || signedPart(signIn.token) !== signIn.token) return;
+  const { token } = await new ClassRequests(id, signIn.token).ask("session", "POST");
+  if (token) await addSignIn({ ...signIn, token });
+}
+
+/** Clear a teacher's page when they're signed out somewhere else. @param {ClassRequests} requests */
+function watchSession(requests) {
+  const check = async () => {
+    const { error } = await identify(requests);
+    if (error?.code !== "signed_out" && error?.code !== "revoked") return;
+    // After a new password or a new link, the account has a new token for this page, which may have unsaved work.
+    await syncAccount();
+    const token = tokenFor(requests.id, "teacher");
+    if (token && token !== requests.token) requests.token = token;
+    else if (token && error.code === "signed_out") await dropSession(requests.id);
+  };
+  addEventListener("focus", check);
+  setInterval(() => document.hidden || check(), CHECK_SESSION_MS);
+}
+
+/** @param {string} id */
+async function dropSession(id) {
+  await removeSignIns((signIn) => signIn.id === id && signIn.role === "teacher");
+  leaveIfSignedOut();
 }
 
 export class Entrance {
@@ -51,17 +101,15 @@ export class Entrance {
     const linkToken = () => new URLSearchParams(location.hash.slice(1)).get(role);
     addEventListener("hashchange", () => linkToken() && location.reload());
     await loadSignIns();
-    if (role === "teacher") {
-      await syncAccount(hasAccount);
-      // The teacher may have signed out everywhere since.
-      addEventListener("focus", () => void syncAccount());
-      setInterval(() => document.hidden || syncAccount(), CHECK_ACCOUNT_MS);
-    }
+    if (role === "teacher") await syncAccount(hasAccount);
     // A chat may have added punctuation. The server would overlook it, but a cookie can't have it.
     const token = linkToken()?.replace(/[^\w.-]/g, "");
     if (token) await this.openLink(id, role, token);
     else await this.offerReturn(id, role);
-    return new ClassRequests(id, tokenFor(id, role));
+    await replaceSharedToken(id, role);
+    const requests = new ClassRequests(id, tokenFor(id, role));
+    if (role === "teacher" && requests.token) watchSession(requests);
+    return requests;
   }
 
   /** @param {string} id @param {Role} role @param {string} token */
@@ -75,11 +123,18 @@ export class Entrance {
     const person = { ...identity, id, token };
     const current = currentIn(id, role);
     // All teachers of a class are the same to us, so one who's in stays as they are.
-    const isIn = current && (role === "student" ? current.token === token : !("error" in (await identify(current))));
+    const isSamePerson = current && (role !== "student" || ending(current.token) === ending(token));
+    const isIn = isSamePerson && !("error" in (await identify(current)));
+    // It's in the browser's history now, even if they cancel.
+    endWithSignOut(person);
     // A projector is no one, and may have no keyboard.
-    if (!isIn && role === "viewer") await addSignIn({ ...person, lasts: current?.lasts ?? "session", isCurrent: true });
+    if (!isIn && role === "viewer")
+      await this.signInAs(person, { remember: current?.lasts === "remembered", claimsWork: false });
     else if (!isIn) await this.offerSignIn(person);
-    if (role === "teacher" && currentIn(id, role)) noteLinkSaved({ id, token: tokenFor(id, role) });
+    if (role !== "teacher" || !currentIn(id, role)) return;
+    // They have a way back, even if it's their learning platform.
+    const { link } = await linksOf(person);
+    if (link) noteLinkSaved(id, link);
   }
 
   /**
@@ -104,7 +159,7 @@ export class Entrance {
     const choices = await this.dialogs.askToContinue(person, { known, isAnother, wasRemembered });
     if (!choices) return false;
     await this.signInAs(person, choices);
-    if (choices.endsOther) await removeSignIns((other) => !other.isCurrent && isSameName(other.name, known));
+    if (choices.endsOther) await signOut((other) => !other.isCurrent && isSameName(other.name, known));
     return true;
   }
 
@@ -118,7 +173,9 @@ export class Entrance {
       adoptSolutions(person, person.name);
     }
     const lasts = remember ? "remembered" : "session";
-    await addSignIn({ ...person, lasts, isCurrent: true }, () => toast(t("sign_in.delayed")));
+    const onDelay = () => toast(t("sign_in.delayed"));
+    const token = await sessionFor(person, onDelay);
+    await addSignIn({ ...person, token, lasts, isCurrent: true }, onDelay);
   }
 
   /** A solution goes to all of the browser's classes, so it must be the same person in each. @param {Person} person */

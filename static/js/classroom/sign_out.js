@@ -2,23 +2,28 @@
  * The people and the data that a sign-out removes. Each has a box to check. By default, only earlier students stay.
  *
  * @import { SignIn } from "../lib/sign_ins.js"
+ * @import { OwnLinks } from "../wire.js"
  */
 import { forgetProgress, forgetWork } from "../learner/stored_work.js";
-import { identify, updateNames } from "../lib/class_requests.js";
-import { personOf, removeSignIns, signIns, syncCookies } from "../lib/sign_ins.js";
+import { ENDED, linksOf, updateNames } from "../lib/class_requests.js";
+import { personOf, signIns, signOut, syncCookies, tracesOf } from "../lib/sign_ins.js";
 import { clearStored, EXPECTED_ACCOUNT, writeStored } from "../lib/storage.js";
+import { STUBS_PER_REQUEST } from "../lib/traces.js";
 import { SAVED_LINK, syncAccount } from "./teacher_access.js";
 
 /** The name of the account's box. */
 export const ACCOUNT = "account";
-/** The refusals of a token that won't work again. A removed student can be brought back. */
-const DEAD = new Set(["revoked", "unknown_student", "unknown_class", "bad_token"]);
+
+/** Return the name of the box that ends someone's link. @param {SignIn} signIn */
+export const linkBoxOf = (signIn) => `link ${personOf(signIn)}`;
 
 export class SignOut {
   /** The names of the boxes that are unchecked. @type {Set<string>} */
   unchecked = new Set();
   /** They have no box, and go with any sign-out. @type {Set<string>} */
   deadTokens = new Set();
+  /** By person. @type {Map<string, OwnLinks>} */
+  links = new Map();
 
   /** @param {boolean} hasAccount whether one is signed in */
   constructor(hasAccount) {
@@ -28,10 +33,12 @@ export class SignOut {
   /** Find out who is signed in. */
   async load() {
     await syncAccount(this.hasAccount);
-    const [working] = await Promise.all([updateNames(this.hasOwnBox), syncCookies()]);
+    await Promise.all([updateNames(this.hasOwnBox), syncCookies()]);
     for (const signIn of this.people) {
-      const refusal = working.has(signIn.token) ? null : (await identify(signIn)).error;
-      if (refusal && DEAD.has(refusal.code)) this.deadTokens.add(signIn.token);
+      const stubs = tracesOf(signIn).map(({ stub }) => stub);
+      const answer = await linksOf(signIn, stubs.slice(0, STUBS_PER_REQUEST));
+      if (!("error" in answer)) this.links.set(personOf(signIn), answer);
+      if (answer.error && ENDED.has(answer.error.code)) this.deadTokens.add(signIn.token);
       // This may be their own phone, on which they've opened a classmate's link.
       else if (signIn.role === "student" && !signIn.isCurrent) this.unchecked.add(personOf(signIn));
     }
@@ -53,6 +60,27 @@ export class SignOut {
   /** @param {SignIn} signIn */
   isLeaving = (signIn) => !this.unchecked.has(this.boxOf(signIn));
 
+  /** Return true if someone's link has been in this browser, where the next person could find it. @param {SignIn} signIn */
+  hasLeftLink(signIn) {
+    const links = this.links.get(personOf(signIn));
+    return links?.link !== links?.next_link;
+  }
+
+  /** @param {SignIn} signIn */
+  endsLink = (signIn) => this.hasLeftLink(signIn) && !this.unchecked.has(linkBoxOf(signIn));
+
+  /** Someone with a box only loses a link if they've seen that, and its successor. @param {SignIn} signIn */
+  keepsLink = (signIn) => {
+    const owner = this.people.find((person) => personOf(person) === this.boxOf(signIn));
+    return owner !== undefined && !this.endsLink(owner);
+  };
+
+  /** Return the token of the link that will work after the sign-out, if it's known. @param {SignIn} signIn */
+  wayBack(signIn) {
+    const links = this.links.get(personOf(signIn));
+    return this.endsLink(signIn) ? links?.next_link : links?.link;
+  }
+
   get people() {
     return signIns().filter(this.hasOwnBox);
   }
@@ -69,6 +97,6 @@ export class SignOut {
     if (endsProgress) forgetProgress();
     clearStored("quorumscope.", true);
     if (endsAccount) writeStored(EXPECTED_ACCOUNT, null);
-    await removeSignIns(this.isLeaving, { endsAccount, onDelay });
+    await signOut(this.isLeaving, { keepsLink: this.keepsLink, endsAccount, onDelay });
   }
 }

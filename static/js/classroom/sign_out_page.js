@@ -8,6 +8,7 @@ import { returnLink } from "../learner/assignment_link.js";
 import { handInWaiting } from "../learner/hand_in.js";
 import { waitingOfOthers } from "../learner/stored_work.js";
 import { byId, oneAtATime, setText } from "../lib/dom.js";
+import { sharedUrlOf } from "../lib/links.js";
 import { leaveWith, personOf, signIns } from "../lib/sign_ins.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { announced, show } from "../lib/templates.js";
@@ -16,7 +17,7 @@ import { urlOf } from "../lib/urls.js";
 import { isolated, listed, t } from "../lib/words.js";
 import { checkbox, copyField, onFields } from "./forms.js";
 import { rememberButton } from "./sign_in.js";
-import { ACCOUNT, SignOut } from "./sign_out.js";
+import { ACCOUNT, linkBoxOf, SignOut } from "./sign_out.js";
 import { isLinkSaved } from "./teacher_access.js";
 
 /** Stores who has just signed out, until the page has loaded again. */
@@ -36,13 +37,33 @@ function labelOf({ role, title, name }) {
 
 /** @param {SignIn} signIn */
 function row(signIn) {
-  const { id, role, token } = signIn;
   const lasts = t(signIn.lasts === "session" ? "sign_out.for_session" : "sign_in.remembered");
-  const isOnlyWayBack = role === "teacher" && isLeaving(signIn) && !isLinkSaved(signIn);
-  const warning = html`<div class="card small accent form"><b>${t("sign_out.save_link")}</b>
-    ${copyField(`link-${id}`, t("class.link"), urlOf(`teach/${id}#teacher=${token}`))}</div>`;
   return html`<div>${checkbox(personOf(signIn), labelOf(signIn), "", isLeaving(signIn))}
-    <small class="check-note">${lasts}${rememberButton(token, draw)}</small></div>${isOnlyWayBack ? warning : nothing}`;
+    <small class="check-note">${lasts}${rememberButton(signIn.token, draw)}</small></div>
+    ${isLeaving(signIn) ? [linkBox(signIn), linkToSave(signIn)] : nothing}`;
+}
+
+/** @param {SignIn} signIn */
+function linkBox(signIn) {
+  if (!signOut.hasLeftLink(signIn)) return nothing;
+  const hint = t(signIn.role === "student" ? "sign_out.end_link_own" : "sign_out.end_link_shared");
+  return html`<div class="check-note">${checkbox(linkBoxOf(signIn), t("sign_out.end_link"), hint, signOut.endsLink(signIn))}</div>`;
+}
+
+/** Show the link that leads back, if it's new, or if a teacher hasn't saved it. @param {SignIn} signIn */
+function linkToSave(signIn) {
+  const { id, role } = signIn;
+  const link = signOut.wayBack(signIn);
+  const isNew = signOut.endsLink(signIn);
+  const isOnlyWayBack = role === "teacher" && !isLinkSaved(id, link ?? "");
+  if (!link || !(isNew || isOnlyWayBack)) return nothing;
+  const { label, address } = {
+    teacher: { label: t("class.link"), address: urlOf(`teach/${id}#teacher=${link}`) },
+    student: { label: t("assignment.own_link"), address: sharedUrlOf(`class/${id}#student=${link}`) },
+    viewer: { label: t("class.projector_link"), address: sharedUrlOf(`class/${id}/projector#viewer=${link}`) },
+  }[role];
+  return html`<div class="card small accent form"><b>${t(isNew ? "sign_out.save_new_link" : "sign_out.save_link")}</b>
+    ${copyField(`link-${personOf(signIn).replace(" ", "-")}`, label, address)}</div>`;
 }
 
 /** Say who has left, and offer the way back to a student who has stayed. @param {SignIn[]} rows */
@@ -58,7 +79,7 @@ function draw() {
   const rows = signOut.people;
   leaveWith(rows);
   if (!signIns().length && !account) {
-    const nobody = html`<p class="lead">${t("sign_out.no_one")}</p><p>${t("sign_out.history")}</p>
+    const nobody = html`<p class="lead">${t("sign_out.no_one")}</p>
       <p><a class="button" href=${urlOf("join")}>${t("join.title")}</a></p>`;
     return show(nobody, byId("sign-out"));
   }

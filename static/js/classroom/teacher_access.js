@@ -1,4 +1,5 @@
 /** How a teacher has a class without opening a link: they've created it, or it's in their account. */
+import { linksOf, sessionFor } from "../lib/class_requests.js";
 import { fetchAnswer, send } from "../lib/http.js";
 import {
   addSignIn,
@@ -8,9 +9,9 @@ import {
   loadSignIns,
   noteToken,
   removeSignIns,
+  signedPart,
   signIns,
   syncCookies,
-  updateSignIn,
 } from "../lib/sign_ins.js";
 import { AFTER_SIGN_IN, EXPECTED_ACCOUNT, readStored, writeStored } from "../lib/storage.js";
 import { urlOf } from "../lib/urls.js";
@@ -25,14 +26,18 @@ export const SIGNING_IN = "quorumscope.signing-in";
 /** The ID of the account that this page has accepted, in case the storage is blocked. */
 let acceptedAccount = "";
 
-/** Return true if the teacher can get back into a class without this browser. @param {{ id: string, token: string }} link */
-export function isLinkSaved({ id, token }) {
-  return readStored(SAVED_LINK + id) === ending(token) || fromAccount().some((signIn) => signIn.id === id);
+/** Return true if the teacher can get back into a class without this browser. @param {string} id @param {string} link */
+export function isLinkSaved(id, link) {
+  const saved = readStored(SAVED_LINK + id);
+  const teacher = signIns().find((signIn) => signIn.id === id && signIn.role === "teacher");
+  // Up to version 4.0, a first link could have other forms, and the browser's session still ends like the saved one.
+  const isOlderForm = signedPart(link) === link && teacher !== undefined && saved === ending(teacher.token);
+  return saved === ending(signedPart(link)) || isOlderForm || fromAccount().some((signIn) => signIn.id === id);
 }
 
-/** @param {{ id: string, token: string }} link */
-export function noteLinkSaved({ id, token }) {
-  writeStored(SAVED_LINK + id, ending(token));
+/** @param {string} id @param {string} link its token */
+export function noteLinkSaved(id, link) {
+  writeStored(SAVED_LINK + id, ending(signedPart(link)));
 }
 
 /**
@@ -50,7 +55,8 @@ export async function createClass(title, copy_of) {
     return null;
   }
   if (answer.error !== undefined) return answer;
-  const { class_id: id, token, account } = answer;
+  const { class_id: id, account } = answer;
+  const token = account ? answer.token : await sessionFor({ id, token: answer.token });
   // No one has a new class's link yet. But a copy mustn't stay on a computer that will forget its original.
   const isGuest = signIns().some((signIn) => signIn.token === copy_of && signIn.lasts === "session");
   const lasts = isGuest ? "session" : "remembered";
@@ -120,6 +126,11 @@ function isWanted(account, classes) {
 /** Keep the account's classes in this browser, because the account will be deleted. Return whether that worked. */
 export async function keepAccountClasses() {
   if (!(await syncAccount(true))) return false;
-  for (const signIn of fromAccount()) updateSignIn(signIn, { token: signIn.token, lasts: "remembered" });
+  for (const signIn of fromAccount()) {
+    // The account's own tokens end with it.
+    const { link } = await linksOf(signIn);
+    if (!link) return false;
+    await addSignIn({ ...signIn, token: await sessionFor({ id: signIn.id, token: link }), lasts: "remembered" });
+  }
   return syncCookies();
 }

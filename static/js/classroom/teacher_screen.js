@@ -153,7 +153,7 @@ export class TeacherScreen {
   }
 
   openProjector() {
-    const address = urlOf(`class/${this.classroom.id}/projector#viewer=${this.summary?.projector}`);
+    const address = urlOf(`class/${this.classroom.id}/projector#viewer=${this.summary?.own_projector}`);
     if (this.summary && !open(address, "projector", "popup,width=1280,height=720")) toast(t("live.window_blocked"));
   }
 

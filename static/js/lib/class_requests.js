@@ -73,6 +73,22 @@ export class ClassRequests {
 /** @param {{ id: string, token: string }} access */
 export const identify = ({ id, token }) => new ClassRequests(id, token).ask("me");
 
+/** @param {{ id: string, token: string }} access @param {string[]} [tokens] the stubs that a sign-out would end */
+export const linksOf = ({ id, token }, tokens = []) => new ClassRequests(id, token).ask("link", "POST", { tokens });
+
+/**
+ * Trade a link's token for one that only this browser has. A token that's refused stays, so that its pages say why.
+ * @param {{ id: string, token: string }} access @param {() => void} [onDelay]
+ */
+export async function sessionFor({ id, token }, onDelay) {
+  for (;;) {
+    const answer = await new ClassRequests(id, token).ask("session", "POST");
+    if (!mayRetry(answer, FAILURES_MAX)) return answer.token ?? token;
+    onDelay?.();
+    await new Promise((done) => setTimeout(done, RETRY_MS));
+  }
+}
+
 /**
  * Fetch names and titles. They can change, and cookies and accounts have none. Return the tokens that work.
  * @param {(signIn: SignIn) => boolean} [isWanted]
@@ -102,6 +118,9 @@ export const TEMPORARY = new Set(["moved", "not_stored", "not_on_disk", "disk_fu
 /** The server has failed with this request, and may fail again. */
 const FAILED = new Set(["internal", "took_too_long"]);
 const FAILURES_MAX = 3;
+const RETRY_MS = 2000;
+/** The refusals of a token that won't work again. A removed student can be brought back. */
+export const ENDED = new Set(["signed_out", "link_ended", "revoked", "unknown_student", "unknown_class", "bad_token"]);
 
 /** @param {{ error?: any }} answer */
 export const hasFailed = ({ error }) => FAILED.has(error?.code);

@@ -6,6 +6,8 @@
  * browser has lost it, and never make anyone current. Only a remembered token is stored. The others come from a
  * cookie that ends with the browser's session, or from the account.
  *
+ * Each token is a session of this browser alone. All links and sessions of a student have the same ending.
+ *
  * @import { KeptToken } from "../wire.js"
  * @typedef {"teacher" | "student" | "viewer"} Role
  * @typedef {object} SignIn
@@ -16,9 +18,11 @@
  * @property {string} token in storage, only its ending unless it's remembered
  * @property {"session" | "remembered" | "account"} lasts
  * @property {boolean} isCurrent false: they have to confirm first, because another student came, or only a cookie knew them
+ * @typedef {Pick<SignIn, "id" | "role" | "token">} Holder
  */
 import { engine, fetchFrom } from "./http.js";
 import { CLASSES, clearStored, platformFrame, readJson, readList, readStored, writeStored } from "./storage.js";
+import { addTrace, endTraces, sendEndedTraces, storedTraces, stubOf } from "./traces.js";
 import { addresses } from "./urls.js";
 
 /** Up to version 3.0, it stored which classes came from an account. */
@@ -44,8 +48,20 @@ export const ending = (token) => token.slice(-6);
 /** @param {{ token: string }} signIn */
 export const hasToken = ({ token }) => token !== ending(token);
 
-/** A teacher stays the same person with a new link. @param {SignIn} signIn */
+/** A teacher stays the same person with a new link. @param {Holder} signIn */
 export const personOf = ({ id, role, token }) => `${id} ${role === "student" ? ending(token) : role}`;
+
+/** A session has its ending after its signature, and a person's first link doesn't. @param {string} token */
+export const signedPart = (token) => token.replace(/\.[\w-]{6}$/, "");
+
+/** @param {Holder} holder */
+const traceOf = (holder) => ({ id: holder.id, person: personOf(holder), stub: stubOf(holder.token) });
+
+/** Have a token end when its person signs out of this browser. @param {Holder} holder */
+export const endWithSignOut = (holder) => addTrace(traceOf(holder));
+
+/** Return all that signing someone out would end. @param {Holder} holder */
+export const tracesOf = (holder) => [traceOf(holder), ...storedTraces(personOf(holder))];
 
 /** @param {SignIn} signIn */
 const withToken = (signIn) => ({ ...signIn, token: seenTokens.get(signIn.token) ?? signIn.token });
@@ -95,6 +111,7 @@ async function untilAnswered(request, onDelay) {
 export async function loadSignIns() {
   if (engine) return;
   const unfinished = readStored(SIGNING_OUT);
+  if (!unfinished) void sendEndedTraces();
   if (unfinished === "cookies") void finishSignOut(unfinished);
   if (unfinished === "account") {
     await untilAnswered(() => finishSignOut(unfinished));
@@ -115,8 +132,14 @@ export async function loadSignIns() {
  */
 export async function addSignIn(added, onDelay) {
   await loadSignIns();
+  const replaced = signIns().filter((other) => personOf(other) === personOf(added));
+  for (const signIn of [...replaced, added]) if (signIn.lasts !== "account") endWithSignOut(signIn);
   // The cookie comes first, or another tab would conclude that the session has ended.
-  if (added.lasts === "session") await untilAnswered(() => exchangeCookies(cookiesFor([added, ...read()])), onDelay);
+  if (added.lasts === "session") {
+    const keep = () => cookiesFor([added, ...read().filter(({ token }) => ending(token) !== ending(added.token))]);
+    const marked = () => keep().map((cookie) => ({ ...cookie, is_new: cookie.token === added.token }));
+    await untilAnswered(() => exchangeCookies(marked()), onDelay);
+  }
   noteToken(added.token);
   const token = added.lasts === "remembered" ? added.token : ending(added.token);
   const others = read().filter((other) => personOf(other) !== personOf(added));
@@ -131,17 +154,34 @@ export function updateSignIn(signIn, changes) {
 }
 
 /**
- * End sign-ins, and wait until their cookies are gone. A teacher's projector goes with them.
+ * Sign people out: end their tokens on the server, and take them out of this browser.
+ * @param {(signIn: SignIn) => boolean} isEnded
+ * @param {{ keepsLink?: (signIn: SignIn) => boolean, endsAccount?: boolean, onDelay?: () => void }} [options]
+ */
+export async function signOut(isEnded, { keepsLink = () => false, ...options } = {}) {
+  const isGone = withProjectors(isEnded);
+  for (const signIn of read().map(withToken).filter(isGone))
+    endTraces(tracesOf(signIn).map((trace) => ({ ...trace, keepsLink: keepsLink(signIn) })));
+  await removeSignIns(isEnded, options);
+}
+
+/** A teacher's projector goes with them. @param {(signIn: SignIn) => boolean} isEnded */
+function withProjectors(isEnded) {
+  const ended = read().map(withToken).filter(isEnded);
+  const taught = ended.filter(({ role }) => role === "teacher").map(({ id }) => id);
+  return (/** @type {SignIn} */ signIn) => isEnded(signIn) || (signIn.role === "viewer" && taught.includes(signIn.id));
+}
+
+/**
+ * Take sign-ins out of this browser, and wait until their cookies are gone.
  * @param {(signIn: SignIn) => boolean} isEnded @param {{ endsAccount?: boolean, onDelay?: () => void }} [options]
  */
 export async function removeSignIns(isEnded, { endsAccount, onDelay } = {}) {
   const unfinished = endsAccount ? "account" : (readStored(SIGNING_OUT) ?? "cookies");
   // Before the other tabs start over, or they would get the account's classes again.
   writeStored(SIGNING_OUT, unfinished);
-  const ended = read().map(withToken).filter(isEnded);
-  const taught = ended.filter(({ role }) => role === "teacher").map(({ id }) => id);
-  const isTheirProjector = (/** @type {SignIn} */ { id, role }) => role === "viewer" && taught.includes(id);
-  write(read().filter((signIn) => !isEnded(withToken(signIn)) && !isTheirProjector(signIn)));
+  const isGone = withProjectors(isEnded);
+  write(read().filter((signIn) => !isGone(withToken(signIn))));
   await untilAnswered(() => finishSignOut(unfinished), onDelay);
 }
 
@@ -152,7 +192,9 @@ async function finishSignOut(unfinished) {
     const hasNoAccounts = answer?.status === 404;
     if (!answer?.ok && !hasNoAccounts) return false;
   }
-  if (!(await syncCookies())) return false;
+  // The cookies go even if a class's worker is down.
+  const answers = await Promise.all([syncCookies(), sendEndedTraces()]);
+  if (answers.includes(false)) return false;
   if (readStored(SIGNING_OUT) === unfinished) writeStored(SIGNING_OUT, null);
   return true;
 }

@@ -1,7 +1,7 @@
 /** How people get into a browser and out again: with a link, a new class, or an account. */
 import assert from "node:assert/strict";
 import { Entrance, earlierStudents } from "../../../static/js/classroom/entrance.js";
-import { SignOut } from "../../../static/js/classroom/sign_out.js";
+import { linkBoxOf, SignOut } from "../../../static/js/classroom/sign_out.js";
 import {
   createClass,
   isLinkSaved,
@@ -12,16 +12,20 @@ import {
 } from "../../../static/js/classroom/teacher_access.js";
 import { Progress } from "../../../static/js/learner/progress.js";
 import { expectStudent, keepSolution, unclaimed, WAITING } from "../../../static/js/learner/stored_work.js";
-import { addSignIn, classesAs, personOf, signIns, tokenFor } from "../../../static/js/lib/sign_ins.js";
+import { addSignIn, classesAs, ending, personOf, signIns, tokenFor } from "../../../static/js/lib/sign_ins.js";
 import { readList } from "../../../static/js/lib/storage.js";
+import { stubOf } from "../../../static/js/lib/traces.js";
 import { t } from "../../../static/js/lib/words.js";
-import { addAll, inBrowser, inTurn, refusal, SITE, settle } from "../../support/page/fake_browser.js";
+import { addAll, inBrowser, inTurn, loadAgain, refusal, SITE, settle } from "../../support/page/fake_browser.js";
 
 const EXPECTED = "quorumscope.expected-account";
 const CLASSES_OF_ACCOUNT = "GET account/classes";
 const END_ACCOUNT = "DELETE account/session";
 const EARLIER = { isCurrent: false };
 const REMEMBER = { remember: true };
+const hasSaved = ({ id, token }) => isLinkSaved(id, token);
+const keepsLinks = (browser) => browser.sent("POST classes/math/sign-out").map(({ body }) => body.keeps_links);
+const endedStubs = (browser) => browser.sent("POST classes/math/sign-out").flatMap(({ body }) => body.tokens);
 const namesOf = (people) => people.map(({ name }) => name);
 
 /** Someone at the computer, who gives these answers. `offers` and `asked` have what the two dialogs were about. */
@@ -64,7 +68,7 @@ inBrowser("a link only signs someone in if they agree, and leaves the address ei
   assert.equal(await open({ ...fay, token: `${fay.token})!` }), fay.token);
   await open(fay);
   assert.deepEqual(offers, [{ name: "Fay", known: "", isAnother: false, wasRemembered: false }]);
-  assert.deepEqual([signIns(), isLinkSaved(fay)], [[fay], false]);
+  assert.deepEqual([signIns(), hasSaved(fay)], [[fay], false]);
 });
 
 inBrowser("a link that doesn't work says why, and only stays if a reload may help", async (browser) => {
@@ -113,15 +117,14 @@ inBrowser("a replaced student stays in the list, unless the new one signs them o
 inBrowser("a teacher keeps their link for as long as it works, and counts as having saved it", async (browser) => {
   const [first, second] = [browser.teacher(), browser.teacher()];
   await visitor(browser).open(first);
-  assert.deepEqual(Object.keys(localStorage), ["quorumscope.classes"]);
+  assert.equal(hasSaved(first), false);
   const { open } = visitor(browser, REMEMBER);
   await open(first);
   assert.equal(await open(second), first.token);
-  assert.deepEqual([first, second].map(isLinkSaved), [true, false]);
+  assert.deepEqual([first, second].map(hasSaved), [false, true]);
   browser.refuse(first);
   await open(second);
   assert.deepEqual(signIns(), [second]);
-  assert.deepEqual(Object.keys(localStorage), ["quorumscope.classes", "quorumscope.saved-link.math"]);
 });
 
 inBrowser("a projector is never asked, and its new link lasts as long as its old one", async (browser) => {
@@ -221,7 +224,7 @@ inBrowser("an account's new class lasts as long as its session, and needs no sav
   browser.routes["POST classes"] = { class_id: "math", token: teacher.token, account: true };
   await createClass("Math");
   assert.deepEqual(signIns()[0], { ...teacher, title: "Math" });
-  assert.deepEqual([teacher, browser.teacher({ id: "law" })].map(isLinkSaved), [true, false]);
+  assert.deepEqual([teacher, browser.teacher({ id: "law" })].map(hasSaved), [true, false]);
 });
 
 inBrowser("without their own account, a teacher signs in first, and the tab keeps the title", async (browser) => {
@@ -293,18 +296,21 @@ inBrowser("an account is expected after the form, or if the browser has one of i
   }
 });
 
-inBrowser("a teacher's page checks the account while it's in sight, and when it gets the focus", async (browser) => {
+inBrowser("a teacher's page takes its account's new token, and starts over when there's none", async (browser) => {
   const [teacher] = useAccount(browser, ["math"]);
-  const { entrance } = visitor(browser);
-  await entrance.enterClass("math", "student", true);
-  assert.equal((await entrance.enterClass("math", "teacher", true)).token, teacher.token);
-  const checks = () => browser.sent(CLASSES_OF_ACCOUNT).length;
-  await browser.pass(30_000);
-  assert.equal(checks(), 2);
+  const requests = await visitor(browser).entrance.enterClass("math", "teacher", true);
+  browser.refuse(teacher, "signed_out");
+  const [renewed] = useAccount(browser, ["math"]);
+  await browser.pass(5000);
+  assert.deepEqual([requests.token, browser.reloads], [renewed.token, 0]);
+
+  browser.refuse(renewed, "signed_out");
+  browser.routes[CLASSES_OF_ACCOUNT] = refusal("sign_in_first");
   document.hidden = true;
-  await browser.pass(30_000);
+  await browser.pass(5000);
+  assert.equal(browser.reloads, 0);
   await browser.fire("focus");
-  assert.equal(checks(), 3);
+  assert.deepEqual([browser.reloads, signIns()], [1, []]);
 });
 
 inBrowser("before an account is deleted, the browser remembers its classes", async (browser) => {
@@ -316,6 +322,59 @@ inBrowser("before an account is deleted, the browser remembers its classes", asy
 });
 
 // Signing out
+
+/** Return a person whose link the server trades for a session, and the token of that. */
+function withLink(browser, name) {
+  const person = { ...browser.person(name), token: `link${name}.signature0-and-the-ending` };
+  const session = `session${name}.signature0.${ending(person.token)}`;
+  for (const token of [person.token, session])
+    browser.holders.set(token, { id: person.id, title: person.title, role: person.role, name });
+  browser.routes["POST classes/math/session"] = { token: session };
+  browser.routes["POST classes/math/link"] = ({ body }) => ({
+    link: person.token,
+    next_link: body.tokens.includes(stubOf(person.token)) ? "next" : person.token,
+  });
+  return [person, session];
+}
+
+for (const endsLink of [true, false]) {
+  inBrowser(
+    `a sign-out ends the session, and ${endsLink ? "by default" : "can spare"} the opened link`,
+    async (browser) => {
+      const [fay, session] = withLink(browser, "Fay");
+      assert.equal(await visitor(browser, REMEMBER).open(fay), session);
+      const signOut = await openSignOut();
+      if (!endsLink) signOut.unchecked.add(linkBoxOf(fay));
+      assert.equal(signOut.wayBack(fay), endsLink ? "next" : fay.token);
+      await signOut.finish({});
+      assert.deepEqual(new Set(endedStubs(browser)), new Set([session, fay.token].map(stubOf)));
+      assert.deepEqual(keepsLinks(browser), [!endsLink]);
+    },
+  );
+}
+
+inBrowser("a student who joined with the code keeps the link that they've saved", async (browser) => {
+  const [fay, session] = withLink(browser, "Fay");
+  await visitor(browser).entrance.signInAs(fay, REMEMBER);
+  await (await openSignOut()).finish({});
+  assert.deepEqual(new Set(endedStubs(browser)), new Set([stubOf(session)]));
+});
+
+inBrowser("a token of version 4.0 becomes a session, and a later page finishes ending both", async (browser) => {
+  const [fay, session] = withLink(browser, "Fay");
+  await addSignIn(fay);
+  assert.equal((await visitor(browser).entrance.enterClass("math", "student")).token, session);
+  const signOut = await openSignOut();
+  browser.isOffline = true;
+  void signOut.finish({});
+  await settle();
+  assert.ok(![fay.token, session].some((token) => JSON.stringify(localStorage).includes(token)));
+
+  Object.assign(browser, { isOffline: false, requests: [] });
+  await (await loadAgain("lib/traces.js")).sendEndedTraces();
+  assert.deepEqual(new Set(endedStubs(browser)), new Set([fay.token, session].map(stubOf)));
+  await browser.pass(2000);
+});
 
 async function openSignOut(hasAccount = false) {
   const signOut = new SignOut(hasAccount);
@@ -353,7 +412,7 @@ inBrowser(
   async (browser) => {
     const teachers = await addAll(browser.teacher(), browser.teacher({ id: "art" }));
     await addSignIn(browser.person("Fay"));
-    for (const teacher of teachers) noteLinkSaved(teacher);
+    for (const teacher of teachers) noteLinkSaved(teacher.id, teacher.token);
     keepSolution({ key: "lesson-a", name: "" });
     Object.assign(localStorage, { [EXPECTED]: "ada", "quorumscope.lab.vote": "code" });
     Object.assign(sessionStorage, { "quorumscope.draft": "1", other: "1" });
@@ -361,7 +420,7 @@ inBrowser(
     signOut.unchecked.add(personOf(teachers[0]));
     await signOut.finish({});
     assert.deepEqual(
-      [teachers.map(isLinkSaved), unclaimed(), Object.keys(sessionStorage)],
+      [teachers.map(hasSaved), unclaimed(), Object.keys(sessionStorage)],
       [[true, false], [], ["other"]],
     );
     assert.deepEqual([localStorage[EXPECTED], localStorage["quorumscope.lab.vote"]], ["ada", "code"]);

@@ -177,7 +177,7 @@ inBrowser("a projector is only signed out with the teacher of its class", async 
   await addSignIn(viewer("math"));
   await removeSignIns(({ token }) => tokensOf(leaving).includes(token));
   assert.deepEqual(signIns(), staying.toReversed());
-  assert.deepEqual([tokensOf(browser.cookies).sort(), Object.keys(localStorage)], [tokensOf(staying), [CLASSES]]);
+  assert.deepEqual([tokensOf(browser.cookies).sort(), localStorage[SIGNING_OUT]], [tokensOf(staying), undefined]);
 });
 
 for (const endsAccount of [false, true]) {

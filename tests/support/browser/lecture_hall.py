@@ -62,7 +62,7 @@ def sign_out(page: Page) -> None:
     page.click("#more > summary")
     page.click("#sign-out-place")
     page.wait_for_selector("#sign-out form")
-    for student in page.locator("#sign-out input:not([name=progress])").all():
+    for student in page.locator("#sign-out [type=checkbox]:not([name=progress])").all():
         student.check()
     press(page, "Sign out")
     expect(page.locator("#sign-out")).to_contain_text("No one is signed in")

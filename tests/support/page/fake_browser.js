@@ -161,11 +161,17 @@ class FakeBrowser {
 
   /** Return a sign-in with a new token, which the server knows. */
   person(name, changes) {
-    const token = `secret.${String(tokenCount++).padStart(6, "0")}`;
+    const token = `secret${tokenCount}.signature${tokenCount}.${String(tokenCount++).padStart(6, "0")}`;
     const usual = { id: "math", title: "Math", role: "student", lasts: "remembered", isCurrent: true };
     const person = { ...usual, name, token, ...changes };
     this.holders.set(token, { id: person.id, title: person.title, role: person.role, name });
     this.routes[`GET classes/${person.id}/me`] = (request) => this.holders.get(request.token) ?? refusal("bad_token");
+    this.routes[`POST classes/${person.id}/session`] ??= ({ token }) => ({ token });
+    this.routes[`POST classes/${person.id}/sign-out`] ??= {};
+    this.routes[`POST classes/${person.id}/link`] ??= ({ token }) => {
+      const { error } = this.holders.get(token);
+      return error ? { error } : { link: token, next_link: token };
+    };
     return person;
   }
 

@@ -91,7 +91,9 @@ const actions = {
     inTab("sign-out", async (tab) => {
       await until(() => tab.text("#sign-out"));
       await tab.settle();
-      for (const box of tab.all("#sign-out input")) if (!box.checked && box.name !== "progress") box.click();
+      for (const box of tab.all("#sign-out [type=checkbox]")) if (!box.checked && box.name !== "progress") box.click();
+      // These people go on using their links.
+      for (const box of tab.all("#sign-out input")) if (box.name.startsWith("link ")) box.click();
       tab.all("#sign-out .primary")[0]?.click();
       await tab.shows("#sign-out", "No one is signed in");
     }),

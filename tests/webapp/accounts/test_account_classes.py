@@ -70,14 +70,14 @@ def test_the_account_has_the_current_token_after_the_link_is_replaced(site: Flas
         new = mine.ask(f"/classes/{class_id}/commands", "POST", token, command={"type": "replace_link"}).json["token"]
         assert listed(mine, token)["error"]["code"] == "revoked"
         token = mine.classes()[class_id]
-        assert (token, listed(mine, token)["id"]) == (new, class_id)
+        assert mine.ask(f"/classes/{class_id}", "GET", token).json["link"] == new
 
 
 def test_a_class_from_this_browser_can_be_added_to_the_account(make_site: MakeSite, tmp_path) -> None:
     before = Person(make_site(tmp_path, accounts="none")).start_class()
     site = make_site(tmp_path)
     path, known = f"/classes/{before['class_id']}/account", site.extensions["site"][Classes]
-    viewer = known.tokens.issue(before["class_id"], known.state(before["class_id"]), "viewer")
+    viewer = known.link(before["class_id"], known.state(before["class_id"]), "viewer")
     visitor, mine = Person(site), Person(site).enter("Adopter")
     assert visitor.ask(path, "POST", before["token"]).json["error"]["code"] == "sign_in_first"
     assert mine.ask(path, "POST").json["error"]["code"] == "not_in_class"
@@ -101,9 +101,10 @@ def test_other_sites_cannot_add_a_class_to_your_account(site: Flask) -> None:
     assert mine.classes() == {}
 
 
-def test_deleting_the_account_keeps_the_classes_for_everyone_with_a_token(site: Flask) -> None:
+def test_deleting_the_account_keeps_the_classes_for_everyone_with_a_link(site: Flask) -> None:
     mine = Person(site).enter("Leaving")
     made = mine.start_class()
+    link = mine.ask(f"/classes/{made['class_id']}", "GET", made["token"]).json["link"]
     mine.get("/account")
     assert "Your account has 1 class" in mine.page
     assert mine.post("/account/delete", password="not the one").status_code == 403
@@ -111,11 +112,12 @@ def test_deleting_the_account_keeps_the_classes_for_everyone_with_a_token(site: 
     assert mine.post("/account/delete", password="correct horse battery").location == "/account"
     assert mine.name is None
     assert Person(site).sign_in("Leaving").status_code == 403
-    assert listed(mine, made["token"])["id"] == made["class_id"]
+    assert listed(mine, made["token"])["error"]["code"] == "signed_out"
+    assert listed(mine, link)["id"] == made["class_id"]
     # The class has no account now, and the name is free.
     heir = Person(site).enter("Leaving")
     assert heir.classes() == {}
-    assert heir.ask(f"/classes/{made['class_id']}/account", "POST", made["token"]).status_code == 200
+    assert heir.ask(f"/classes/{made['class_id']}/account", "POST", link).status_code == 200
 
 
 def test_replacing_a_leaked_link_can_take_the_class_from_an_account_that_added_it(

@@ -184,6 +184,26 @@ def test_two_workers_share_sessions(make_site: MakeSite, tmp_path: Path) -> None
     assert person.name is None
 
 
+@pytest.mark.parametrize("form", ["sign-out", "sign-out-everywhere", "password"])
+def test_a_copied_cookie_and_all_tokens_from_it_end_with_their_session(site: Flask, form: str) -> None:
+    here, copy, laptop = Person(site).enter(f"Copied {form}"), Person(site), Person(site)
+    copy.client.set_cookie(COOKIE, cookie(here) or "")
+    laptop.sign_in(f"Copied {form}")
+    made = here.start_class()
+    path = f"/classes/{made['class_id']}"
+    summary = here.ask(path, "GET", made["token"]).json
+    traded = here.ask(f"{path}/session", "POST", made["token"]).json["token"]
+    handed_out = [made["token"], *copy.classes().values(), traded, summary["next_token"], summary["own_projector"]]
+    [on_laptop] = laptop.classes().values()
+
+    here.get("/account")
+    here.post(f"/account/{form}", password="correct horse battery", new="a new password")
+    assert copy.name is None
+    assert {copy.ask(f"{path}/me", "GET", token).json["error"]["code"] for token in handed_out} == {"signed_out"}
+    assert laptop.ask(f"{path}/me", "GET", on_laptop).status_code == (200 if form == "sign-out" else 403)
+    assert laptop.ask(f"{path}/me", "GET", summary["link"]).status_code == 200
+
+
 def test_deactivated_and_deleted_accounts_are_signed_out_immediately(site: Flask) -> None:
     person, store = Person(site), accounts(site).store
     person.sign_up("Closed")

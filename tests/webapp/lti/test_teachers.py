@@ -127,7 +127,8 @@ def test_picked_chapters_are_assigned_and_get_their_columns(faculty: Faculty) ->
     quorums, own = moodle.save_deep_link(moodle.course, faculty.tool, answer.forms[0][1]["JWT"])
     assert own.column
     assert (own.title, own.column.maximum, own.column.resource_id) == ("Secret chapter", 1, f"{faculty.id}.c2")
-    assert faculty.open(quorums).access == (faculty.id, faculty.token)
+    access = faculty.classes.access(faculty.open(quorums).access[1])
+    assert (access.class_id, access.role, bool(access.session)) == (faculty.id, "teacher", True)
     assert faculty.state().coursework.assignments["c2"].due_ms == 2**41
     assert faculty.deep_link().text.count("Already in the gradebook") == 2
     moodle.delete(quorums)
@@ -278,7 +279,7 @@ def test_a_choice_changes_nothing_while_another_worker_makes_one(faculty: Facult
     store = faculty.site[PlatformStore]
     assert store.spend(f"choice {faculty.state().platform.course}", 60)
     refused = page.submit("choose").new_term()
-    assert (refused.status, refused.access, store.indexed_classes()) == (409, page.access, [faculty.id])
+    assert (refused.status, refused.access[0], store.indexed_classes()) == (409, page.access[0], [faculty.id])
 
 
 def test_after_a_crash_halfway_the_teacher_is_asked_again(faculty: Faculty, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -319,7 +320,7 @@ def test_no_claim_gives_anyone_another_teachers_class(faculty: Faculty) -> None:
     ]
     state = faculty.state()
     seq = state.seq
-    student = faculty.classes.tokens.issue(faculty.id, state, "student", "m1")
+    student = faculty.classes.link(faculty.id, state, "student", "m1")
     for page in pages:
         action, fields = page.forms[0]
         for step in ("use", "plan_term", "create", "add", "assign", "adopt", "prove"):
@@ -385,7 +386,7 @@ def test_the_limit_on_new_classes_applies_in_a_frame(new_faculty: Callable[..., 
     faculty = new_faculty(QUORUMSCOPE_NEW_ROOMS="1/day")
     page = faculty.deep_link().submit("create")
     assert page.submit("choose").new_term().status == 429
-    assert faculty.deep_link().access == page.access
+    assert faculty.deep_link().access[0] == page.access[0]
 
 
 def test_a_link_starts_no_new_term_once_its_platform_is_gone(faculty: Faculty) -> None:

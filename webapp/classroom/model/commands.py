@@ -24,7 +24,7 @@ STUDENT_ID_MAX = 40
 QUESTION_MAX = 280
 # In the year 2109.
 TIME_MAX_MS = 2**42
-TOKEN_MAX = 200
+TOKEN_MAX = 400
 
 MEMBERS_MAX = 1_000
 WAITING_MAX = 300
@@ -126,6 +126,8 @@ class EditMember(_ClassCommand, frozen=True):
 
 class RemoveMembers(_ClassCommand, frozen=True):
     """Remove students. Their links stop working. An open door changes to `ask`, so that they cannot just come back.
+
+    Devices that only got past the door by claiming to be one of them are removed, too.
 
     Refusals: ``unknown_member``.
     """

@@ -19,7 +19,7 @@ from werkzeug.http import dump_cookie
 
 from engine.model.outcomes import Refused
 from webapp.classroom.model.commands import TOKEN_MAX
-from webapp.classroom.people.access import Tokens
+from webapp.classroom.people.access import ENDING_LENGTH, Tokens
 from webapp.classroom.people.permissions import Role
 
 PATH = "/classes/cookies"
@@ -32,18 +32,22 @@ OLD_PREFIX = "quorumscope_class."
 LIFETIME = timedelta(days=400)
 # Proxies refuse headers above 8 kB.
 COOKIES_MAX = 20
-ENDING_LENGTH = 6
 
 _PLAIN = re.compile(r"[\w.-]+", re.ASCII)
 _PRIORITY = re.compile(rf"(?:^|; ?){PRIORITY}=([\w.-]+)", re.ASCII)
 
 
 class WantedCookie(Struct, frozen=True, forbid_unknown_fields=True):
-    """A token to keep. If the browser already has its cookie, the token's ending is enough."""
+    """A token to keep. If the browser already has its cookie, the token's ending is enough.
+
+    All of a person's sessions have the same ending, and a tab may still have an earlier one. So a token only replaces
+    the one in its cookie if it ``is_new``, or if the browser has stored it.
+    """
 
     token: Annotated[str, Meta(max_length=TOKEN_MAX)]
     is_remembered: bool = False
     is_current: bool = True
+    is_new: bool = False
 
 
 class WantedCookies(Struct, frozen=True, forbid_unknown_fields=True):
@@ -145,7 +149,9 @@ def _chosen(tokens: Tokens, wanted: list[WantedCookie], received: dict[str, Kept
     chosen = {}
     for cookie in wanted:
         name = _name(cookie.token)
-        token = received[name].token if name in received else cookie.token
+        is_stored = cookie.is_remembered and len(cookie.token) > ENDING_LENGTH
+        is_unchanged = name in received and not cookie.is_new and not is_stored
+        token = received[name].token if is_unchanged else cookie.token
         with suppress(Refused):
             chosen[name] = _described(tokens, token, cookie.is_remembered, cookie.is_current)
     return chosen

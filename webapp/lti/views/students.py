@@ -55,7 +55,7 @@ def _sign_in(class_id: str, user: roster.User, chapter: str, link: str, reading:
         classes.record(class_id, "class", roster.sign_in(state, user))
         classes.record(class_id, "class", activities.admit(state, user.user_id, link, reading))
         # If a merge is undone, this token mustn't stay with the other student.
-        token = classes.tokens.issue(class_id, state, "student", state.people.users_before_merges[user.user_id])
+        token = classes.new_session(class_id, state, "student", state.people.users_before_merges[user.user_id])
     page = f"class/{class_id}/frame" if pages.is_in_frame() else f"class/{class_id}"
     return redirect(f"{_root()}{page}?{urlencode({'chapter': chapter})}#student={token}", 303)
 

@@ -12,8 +12,8 @@ from flask import request
 from msgspec import structs
 
 from engine.model.outcomes import Refused
-from webapp.accounts.accounts import Accounts
-from webapp.accounts.views import signed_in
+from webapp.accounts.accounts import Accounts, AccountSession
+from webapp.accounts.views import account_session, signed_in
 from webapp.classroom.model.events import PlatformConnected, PlatformServices
 from webapp.classroom.registry import Classes
 from webapp.i18n.languages import answer_in
@@ -76,9 +76,9 @@ class Visit:
         return _needs_choice(self.class_id) and _NON_EDITING not in self.launch.roles
 
     def token_for(self, class_id: str) -> str:
-        """Return the teachers' token of one of their classes. Raises Refused("not_your_class")."""
+        """Return a teacher's token for one of their classes. Raises Refused("not_your_class")."""
         # In this order, so that a link that was just replaced isn't given away.
-        token = site()[Classes].tokens.issue(class_id, connections.state_of(class_id), "teacher")
+        token = site()[Classes].new_session(class_id, connections.state_of(class_id), "teacher")
         if not self.teaches(class_id):
             raise Refused("not_your_class")
         return self.credentials.get("token", token)
@@ -134,11 +134,10 @@ def _of_token(token: str) -> Visit:
 
 def account_proof() -> str:
     """Return what lets a frame, which has no session, create a class for the account that's signed in."""
-    current = signed_in()
-    return pages.sign("account", [current.id, current.generation]) if current else ""
+    return pages.sign("account", structs.astuple(account_session())) if signed_in() else ""
 
 
 def account() -> AccountRow | None:
     """Return the account of the form's proof, or else the one that's signed in."""
     proof = pages.read_signed("account", request.form.get("account", ""))
-    return site()[Accounts].signed_in(*proof) if proof and Accounts in site() else signed_in()
+    return site()[Accounts].signed_in(AccountSession(*proof)) if proof and Accounts in site() else signed_in()

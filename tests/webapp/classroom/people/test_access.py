@@ -243,7 +243,9 @@ ACCOUNT_FORMS = routes("POST", """
 """)  # fmt: skip
 
 STUDENTS_ROUTES = FOR_STUDENTS - class_commands().keys()
-FOR_MEMBERS = routes("GET", "/classes/<class_id>/item /classes/<class_id>/overlays/<content_id> /classes/<class_id>/me")
+FOR_MEMBERS = routes("GET", """
+    /classes/<class_id>/item /classes/<class_id>/overlays/<content_id> /classes/<class_id>/me
+""") | routes("POST", "/classes/<class_id>/session /classes/<class_id>/link")  # fmt: skip
 FOR_TEACHERS_AND_STUDENTS = {"GET /classes/<class_id>/polls/<number>/cluster"}
 WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine")
 WITH_CODE = routes("POST", "/classes/find /classes/<class_id>/members")
@@ -251,6 +253,7 @@ WITH_LAUNCH = routes("POST", """
     /lti/launch /lti/teacher /class/<class_id>/lti /class/<class_id>/lti/student /class/<class_id>/lti/teacher
 """)  # fmt: skip
 SIGNING_OUT = {"GET /sign-out", "DELETE /account/session", "POST /classes/cookies"}
+WITH_STUBS = {"POST /classes/<class_id>/sign-out"}
 WITH_SESSION = {"GET /account/classes"}
 
 ROLE_ERRORS = {"teacher": "students_only", "student": "teachers_only", "viewer": "viewers_cannot_act"}
@@ -277,11 +280,16 @@ class Guarded(FullClass):
         known.ask("DELETE", "members/m6")
         revoked = known.token, known.projector, known.ask("GET")["next_token"]
         known.token = known.do("replace_link", next_token=known.ask("GET")["next_token"])["token"]
+        signed_out = known.ask("POST", "session")["token"]
+        ended_link = known.ask("POST", "link", {"tokens": [known.token]})["next_link"]
+        known.ask("POST", "sign-out", {"tokens": [signed_out, ended_link]})
         self.other = other = FullClass(site, server, site.sign_up("Mallory"))
         self.foreign = other.known.token, other.known.projector, other.student
         self.valid = {"teacher": known.token, "student": claimant, "viewer": known.projector}
         self.invalid = {
             "": "not_in_class",
+            signed_out: "signed_out",
+            ended_link: "link_ended",
             **dict.fromkeys((removed, erased), "removed"),
             **dict.fromkeys((replaced, merged), "unknown_student"),
             **dict.fromkeys(revoked, "revoked"),
@@ -327,7 +335,7 @@ def test_every_route_has_a_rule(guarded: Guarded) -> None:
     provider = {f"QUORUMSCOPE_OIDC_{name}": "https://id.example" for name in ("ISSUER", "CLIENT_ID", "CLIENT_SECRET")}
     found = guarded.site.routes() | guarded.site.routes(QUORUMSCOPE_ACCOUNTS="oidc", **provider)
     of_classes = [*PAGES, *OF_ROOMS, *FOR_TEACHERS, *STUDENTS_ROUTES, *FOR_MEMBERS, *FOR_TEACHERS_AND_STUDENTS]
-    of_classes += [*WITH_TOKEN_IN_BODY, *WITH_CODE, *WITH_LAUNCH, *WITH_SESSION]
+    of_classes += [*WITH_TOKEN_IN_BODY, *WITH_CODE, *WITH_LAUNCH, *WITH_SESSION, *WITH_STUBS]
     assert sorted(found) == sorted([*PUBLIC, *ACCOUNT_FORMS, *SIGNING_OUT, *of_classes])
     # The benchmark of a large class measures these.
     assert set(filter(reaches_a_class, found)) == {*of_classes}

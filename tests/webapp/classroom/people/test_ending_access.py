@@ -1,10 +1,12 @@
-"""Undoing a mistake can end the access that came from it, and many students can get back in together."""
+"""Signing out ends one session, and undoing a mistake can end the access that came from it."""
 
 import pytest
 
+from engine.model.outcomes import Refused
 from tests.support.school import Hall
 from webapp.classroom.model import commands as c
 from webapp.classroom.model import events
+from webapp.classroom.people import sessions
 
 COURSE = events.PlatformCourse("https://moodle.example", "tool", "1", "course")
 OTHER_COURSE = events.PlatformCourse("https://evil.example", "tool", "1", "course")
@@ -49,6 +51,51 @@ def test_only_the_same_platform_gets_its_students_back(
     connected.classes.record(connected.id, "teacher", [events.PlatformConnected(course, "Course")])
     connected.teach(c.RestoreMember("m1"))
     assert connected.state.people.users == users
+
+
+def test_a_sign_out_ends_one_device_in_every_process_and_after_a_restart(hall: Hall) -> None:
+    first, link = hall.classes, hall.join("Anna")
+    library, phone = sessions.begin(link), sessions.begin(link)
+    first.arrive(library, "library")
+    first.arrive(phone, "phone")
+    other = hall.restart()
+    other.sign_out(hall.id, [library])
+    with pytest.raises(Refused, match="signed_out"):
+        first.access(first.tokens.sign(sessions.begin(library)))
+    first.tick()
+    assert hall.out == [("library", "signed_out")]
+
+    restarted = hall.restart()
+    with pytest.raises(Refused, match="signed_out"):
+        restarted.verified(library)
+    assert [restarted.verified(access) for access in (phone, link)] == [phone, link]
+
+
+def test_an_ended_link_has_a_successor_and_the_devices_that_it_signed_in_stay(hall: Hall) -> None:
+    classes = hall.classes
+    links = [classes.link(hall.id, hall.state, "teacher")]
+    laptop = sessions.begin(classes.access(links[0]))
+    for _ in range(2):
+        classes.sign_out(hall.id, [classes.tokens.read_stub(links[-1][:-17])])
+        with pytest.raises(Refused, match="link_ended"):
+            classes.access(links[-1])
+        links.append(classes.link(hall.id, hall.state, "teacher"))
+    assert [classes.access(links[-1]).role, classes.verified(laptop).role] == ["teacher", "teacher"]
+    assert len({link[-6:] for link in links}) == 1
+
+
+def test_a_stub_needs_a_part_of_the_signature_and_gives_no_access(hall: Hall) -> None:
+    tokens = hall.classes.tokens
+    session = sessions.begin(hall.teacher)
+    payload, signature, ending = tokens.sign(session).rsplit(".", 2)
+    stub = f"{payload}.{signature[:10]}"
+    assert tokens.read_stub(stub) == session
+    for forged in ("", payload, stub[:-1], f"{payload}.{'A' * 10}", "é.é"):
+        with pytest.raises(Refused, match="bad_token"):
+            tokens.read_stub(forged)
+    for forged in (stub, f"{stub}.{ending}", f"{payload}.{signature}", f"{payload}.{signature}.AAAAAA"):
+        with pytest.raises(Refused, match="bad_token"):
+            tokens.read(forged)
 
 
 def test_merging_many_skips_rivals_chains_and_claims_that_the_teacher_has_not_seen(hall: Hall) -> None:

@@ -77,7 +77,7 @@ def test_a_student_is_exported_and_erased_with_both_of_their_names(busy: Hall, m
     assert [value for value in written if value] == ["student-1", "hello student-1"]
     for gone in ("m1", "m3"):
         with pytest.raises(Refused, match="removed"):
-            busy.classes.access(busy.classes.tokens.issue(busy.id, busy.state, "student", gone))
+            busy.classes.access(busy.classes.link(busy.id, busy.state, "student", gone))
     busy.teach(c.GoToItem("c1", len(ITEMS)))
     assert busy.sees(busy.viewer).poll.text.startswith("student-1 ")
 
