@@ -28,7 +28,7 @@ from engine.lab.runtime.data import Mistake
 from engine.lab.runtime.exercise import Rubric
 from engine.lab.runtime.goals import problem_of
 from webapp import system
-from webapp.assignments.results import safe_cell
+from webapp.assignments.spreadsheets import safe_cell
 from webapp.cli.console import fail, json_option
 from webapp.cli.status import Status, overall, status_help
 from webapp.i18n.catalog import sentence
