@@ -51,12 +51,11 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
 ) -> None:
     known = new_class(server)
     teacher = open_grid(open_page, known)
-    teacher.get_by_role("button", name="Assign for a week").first.click()
-    teacher.get_by_role("button", name="Due").click()
+    teacher.get_by_role("button", name="Assign…").first.click()
     teacher.get_by_label("Slow mail").check()
     teacher.get_by_label("Deadline").fill("2099-03-04T12:30")
     check_pages(subtests, "assignment", teacher)
-    press(dialog(teacher), "Save")
+    press(dialog(teacher), "Assign")
     expect(teacher.get_by_role("button", name="Due Mar 4")).to_be_visible()
 
     page = knock(open_page, known, "Ada")

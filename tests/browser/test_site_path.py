@@ -34,7 +34,8 @@ def test_a_sandbox_a_lesson_and_a_class_below_a_path(below_path: Server, open_pa
     page.goto(f"{below_path.address}teach")
     press(page, "Create class")
     code = page.inner_text("#join-code")
-    page.get_by_role("button", name="Assign for a week").first.click()
+    page.get_by_role("button", name="Assign…").first.click()
+    page.get_by_role("button", name="Assign", exact=True).click()
     page.get_by_role("button", name="Teach live").first.click()
     offers(page, "Start:")
     with page.expect_popup() as opened:

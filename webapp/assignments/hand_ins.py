@@ -139,16 +139,26 @@ class HandIns:
         """Return what a student has already handed in for an item, the earliest first."""
         return self.classes.state(access.class_id).people.members[access.actor].attempts(chapter, key)
 
+    def question_item(self, access: Access, chapter: str, key: str) -> chapters.QuestionItem:
+        """Return a question with choices. After a student has answered it, no edit changes it for them.
+
+        Raises:
+            Refused: not_assigned, or wrong_proof if the item isn't such a question.
+        """
+        item = self.item(access, chapter, key)
+        if earlier := self.earlier(access, chapter, key):
+            item = self.classes.state(access.class_id).coursework.item_at(chapter, key, earlier[0].at_ms)
+        if not isinstance(item, chapters.QuestionItem) or item.is_by_hand:
+            raise Refused("wrong_proof", "type")
+        return item
+
     def question(self, access: Access, chapter: str, key: str) -> tuple[Answer, int]:
         """Return what ``PoseQuestion`` returns for a student's question, and its seed. That never changes.
 
         Raises:
-            Refused: not_assigned, or wrong_proof if the item isn't a question with choices.
+            Refused: Like ``question_item``.
         """
-        item = self.item(access, chapter, key)
-        if not isinstance(item, chapters.QuestionItem) or item.is_by_hand:
-            raise Refused("wrong_proof", "type")
-
+        item = self.question_item(access, chapter, key)
         seed = self._question_seed(access, chapter, key)
         if item.operation is None:
             return self.run(PoseQuestion(item, seed)), seed

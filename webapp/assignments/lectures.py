@@ -1,7 +1,6 @@
 """The summary of a lecture. Teachers get everyone's votes without names, and a student gets only their own."""
 
-from collections.abc import Callable, Collection, Iterator, Mapping
-from contextlib import suppress
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from math import inf
 from typing import NamedTuple
@@ -15,20 +14,17 @@ from webapp.classroom.lecture.projections import VoteCounts, vote_counts
 from webapp.classroom.model.chapters import (
     ClassChapter,
     Item,
-    LessonItem,
     QuestionItem,
     QuestionPicture,
     chapter_number,
 )
 from webapp.classroom.model.coursework import has_one_answer
 from webapp.classroom.model.events import RoomMoment
-from webapp.classroom.model.lectures import Lecture, Poll
+from webapp.classroom.model.lectures import Lecture, Poll, own_choice
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.own_chapters.pictures import item_with_pictures
 from webapp.classroom.registry import Classes
-from webapp.i18n.catalog import Language
-from webapp.lessons.experiment import BrokenLesson
-from webapp.lessons.rendering import PredictionTexts, prediction_texts
+from webapp.classroom.wording import PollTexts, Titles, card_of
 from webapp.server.pieces import lazy
 
 
@@ -38,8 +34,8 @@ class SummaryContext:
 
     classes: Classes
     class_id: str
-    language: Language
-    item_title: Callable[[Item], str]
+    titles: Titles
+    poll_texts: PollTexts
     chapter_title: Callable[[str, ClassChapter], str]
 
 
@@ -81,8 +77,8 @@ def for_student(context: SummaryContext, lecture_id: str, member_id: str) -> Lec
             # The title of a question's item could give its answer away, too.
             question = structs.replace(question, right=None, why=None, possible=(), topic="")
         question = _with_cluster(question, _moments_for_student(current, poll, now_ms))
-        choice = _own_choice(poll.choices, own_ids)
-        return structs.replace(question, choice=choice, first_choice=_own_choice(poll.votes[0], own_ids))
+        choice = own_choice(poll.choices, own_ids)
+        return structs.replace(question, choice=choice, first_choice=own_choice(poll.votes[0], own_ids))
 
     numbers = [poll.number for poll in lecture.polls if poll.has_vote_of(own_ids)]
     as_assigned_to_them = (
@@ -144,12 +140,6 @@ def _find(state: ClassState, lecture_id: str) -> Lecture:
     return state.lectures.history[lecture_id]
 
 
-def _own_choice(choices: Mapping[str, int], own_ids: Collection[str]) -> int | None:
-    """Return a student's choice. If they voted on two devices, the same one counts as in ``People.by_student``."""
-    own_choices = [choice for member_id, choice in choices.items() if member_id in own_ids]
-    return own_choices[-1] if own_choices else None
-
-
 def _polls_to_list(lecture: Lecture) -> Iterator[Poll]:
     """Yield a lecture's questions. Skip one without votes if it was canceled, or if it repeats a prediction.
 
@@ -188,17 +178,17 @@ def _question(context: SummaryContext, state: ClassState, poll: Poll, now_ms: in
     """Return a question with its answer, but without votes."""
     context.classes.rooms.yield_control()
     asked = poll.asked
-    texts = _texts(context, poll)
+    texts = context.poll_texts.of(poll)
     # The title of a teacher's own question is its text.
     is_own_question = isinstance(poll.item, QuestionItem) and not poll.item.name
     return LectureQuestion(
         number=poll.number,
         asked_ms=poll.asked_ms,
-        topic=context.item_title(poll.item) if poll.item and not is_own_question else "",
+        topic="" if is_own_question else context.titles.of_poll(poll),
         text=texts.question,
         story=texts.story,
         picture=_picture(context, poll),
-        card=asked.card,
+        card=card_of(poll),
         choices=[texts.labels.get(choice, choice) for choice in asked.choices],
         is_secret=_is_secret(state, poll, now_ms),
         right=asked.right,
@@ -211,16 +201,6 @@ def _picture(context: SummaryContext, poll: Poll) -> QuestionPicture | None:
     if isinstance(poll.item, QuestionItem) and poll.item.title == poll.asked.text:
         return item_with_pictures(poll.item, context.classes.pictures(context.class_id)).picture
     return None
-
-
-def _texts(context: SummaryContext, poll: Poll) -> PredictionTexts:
-    """Return a question's words. The log only has the IDs of a prediction's, and its lesson may be gone by now."""
-    if poll.asked.step is None:
-        return PredictionTexts(poll.asked.text, [], {})
-    if isinstance(poll.item, LessonItem):
-        with suppress(Refused, BrokenLesson):
-            return prediction_texts(context.classes.lesson(poll.item.name), poll.asked.step, context.language)
-    return PredictionTexts(context.language.words["lecture.lost_question"], [], {})
 
 
 def _is_secret(state: ClassState, poll: Poll, now_ms: int) -> bool:

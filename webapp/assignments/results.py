@@ -16,8 +16,9 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
+from webapp.assignments.spreadsheets import safe_cell
 from webapp.classroom.model.chapters import ExerciseItem, Item
-from webapp.classroom.model.coursework import has_one_answer
+from webapp.classroom.model.coursework import Coursework, has_one_answer
 from webapp.classroom.model.events import HandedIn, Outcome
 from webapp.classroom.model.lectures import Poll
 from webapp.classroom.model.people import Member
@@ -31,12 +32,6 @@ DecimalMark: TypeAlias = Literal["point", "comma"]
 
 # Why work gets no point: it misses the deadline, or only comes after students were shown the right answer.
 Lateness: TypeAlias = Literal["late", "after_answer"]
-
-# Spreadsheets run cells that start with these as formulas.
-_FORMULA_START = re.compile(r'(^|[,;])(?="*[-=+@\t\r\n＝＋－＠])')
-
-# Spreadsheets turn texts such as 3/5, 1-2, and 007 into dates or other numbers.
-_CONVERTED = re.compile(r"\d+([-/:]\d+)+|0\d+")
 
 # How much of an exercise's title is in its folder's name, so that paths stay short.
 _FOLDER_TITLE_MAX = 40
@@ -185,7 +180,7 @@ def live_answers(state: ClassState, yield_control: Callable[[], None]) -> Iterat
 def results_csv(
     read_state: ReadState,
     titles: Mapping[str, str],
-    title_of: Callable[[Item], str],
+    title_of: Callable[[Coursework, str, str], str],
     decimal: DecimalMark,
     words: Language,
     now_ms: int,
@@ -195,6 +190,7 @@ def results_csv(
 
     Args:
         titles: The chapters' titles by their IDs.
+        title_of: Returns an item's title, by its chapter and its key.
         now_ms: A chapter that's closed to a student at this time has an empty cell instead of a 0.
     """
     chapters = assigned_keys(read_state())
@@ -226,7 +222,7 @@ def results_csv(
             yield_control()
             yield heading("results.points_of", title=titles[chapter], max=maxima[chapter])
             for key in keys:
-                title = title_of(read_state().coursework.known_items[chapter][key])
+                title = title_of(read_state().coursework, chapter, key)
                 yield heading("results.column", chapter=titles[chapter], title=title)
         yield heading("results.attended")
         yield heading("results.live_answers")
@@ -272,14 +268,6 @@ def _csv_row(cells: Iterable[str | int], delimiter: str) -> str:
     row = io.StringIO()
     csv.writer(row, delimiter=delimiter).writerow(cells)
     return row.getvalue()
-
-
-def safe_cell(cell: str) -> str:
-    """Return a text that a spreadsheet neither runs nor converts, even if it splits cells at the other separator."""
-    # A leading apostrophe marks the rest as plain text.
-    if _CONVERTED.fullmatch(cell):
-        return f"'{cell}"
-    return _FORMULA_START.sub(r"\1'", cell)
 
 
 def code_archive(

@@ -12,7 +12,7 @@ from webapp.assignments import answers, lectures, results
 from webapp.assignments.hand_ins import HandIns, Proof, TicketWork, WorksheetWork
 from webapp.assignments.question_clusters import QuestionClusters
 from webapp.assignments.results import DecimalMark
-from webapp.classroom.model.chapters import BUILT_IN, ExerciseItem, QuestionItem
+from webapp.classroom.model.chapters import BUILT_IN, ExerciseItem
 from webapp.classroom.model.state import ClassState, ReadState
 from webapp.classroom.own_chapters.pictures import item_with_pictures
 from webapp.classroom.registry import Classes
@@ -20,10 +20,11 @@ from webapp.classroom.views import (
     allowed,
     chapter_title,
     class_page,
-    item_title,
     keep_private,
     listed_lectures,
+    poll_texts,
     refused,
+    titles,
     why_not_create,
 )
 from webapp.course.views import reviews
@@ -125,17 +126,20 @@ def _assigned_chapter(
     member = state.people.members[member_id]
     items = state.coursework.assigned(chapter)
     reasons = {key: results.why_no_point(state, member, chapter, item, now_ms) for key, item in items.items()}
+    own_results = results.results(state, member, chapter, items, now_ms)
 
     def described(key: str) -> answers.AssignedItem:
-        item = read_state().coursework.known_items[chapter][key]
-        return answers.AssignedItem(key, item.kind, item_title(item), item.path, item.is_graded, reasons[key])
+        coursework = read_state().coursework
+        item = coursework.known_items[chapter][key]
+        title = titles().of_assigned(coursework, chapter, key, own_results[key].at_ms if key in own_results else None)
+        return answers.AssignedItem(key, item.kind, title, item.path, item.is_graded, reasons[key])
 
     return answers.AssignedChapter(
         chapter=chapter,
         title=chapter_title(chapter, state.coursework.chapters[chapter]),
         due_ms=state.coursework.assignments[chapter].due_ms,
         items=lazy(map(described, list(items))),
-        results=results.results(state, member, chapter, items, now_ms),
+        results=own_results,
     )
 
 
@@ -155,8 +159,7 @@ def own_item(class_id: str, chapter: str, key: str) -> JsonResponse[answers.Assi
         return Response(source, mimetype="text/plain")
 
     question, _seed = hand_ins.question(access, chapter, key)
-    item = hand_ins.item(access, chapter, key)
-    assert isinstance(item, QuestionItem)
+    item = hand_ins.question_item(access, chapter, key)
     earlier = hand_ins.earlier(access, chapter, key)
     choice = earlier[0].answer if earlier else None
     state = classes.state(class_id)
@@ -263,7 +266,7 @@ def question_cluster(class_id: str, number: str) -> JsonResponse[answers.Questio
 
 
 def _summary_context(class_id: str) -> lectures.SummaryContext:
-    return lectures.SummaryContext(site()[Classes], class_id, current_language(), item_title, chapter_title)
+    return lectures.SummaryContext(site()[Classes], class_id, titles(), poll_texts(class_id), chapter_title)
 
 
 # Teachers
@@ -341,7 +344,7 @@ def student_results(class_id: str, member: str) -> JsonResponse[answers.StudentD
 
     def described(number: int) -> answers.LiveAnswer:
         poll = read_state().lectures.polls[number - 1]
-        title = poll.asked.text or (item_title(poll.item) if poll.item else None)
+        title = poll.asked.text or titles().of_poll(poll) or None
         return answers.LiveAnswer(poll.asked_ms, title, was_right[number])
 
     return responses.large_json(answers.StudentDetails(lazy(map(described, was_right)), token))
@@ -352,12 +355,12 @@ def student_results(class_id: str, member: str) -> JsonResponse[answers.StudentD
 def results_table(class_id: str) -> Response:
     allowed(class_id, "manage")
     read_state = site()[Classes].reader(class_id)
-    titles = {name: chapter_title(name, chapter) for name, chapter in read_state().coursework.chapters.items()}
+    chapter_titles = {name: chapter_title(name, chapter) for name, chapter in read_state().coursework.chapters.items()}
     decimal = arguments(CsvArguments).decimal
     table = results.results_csv(
         read_state,
-        titles,
-        item_title,
+        chapter_titles,
+        titles().of_column,
         decimal,
         current_language(),
         site()[Classes].wall_ms(),

@@ -55,6 +55,7 @@ class ItemSummary(Struct, frozen=True):
     notes: str
     is_optional: bool
     is_graded: bool
+    can_be_assigned: bool
 
 
 class ChapterSummary(Struct, frozen=True):
@@ -63,6 +64,7 @@ class ChapterSummary(Struct, frozen=True):
     Attributes:
         number: Its place in the course, from 1, or null for a teacher's own.
         items: What the live class goes through. Those that are ``assigned`` can differ.
+        planned: If it isn't assigned, the items that its assignment would get.
         short_plan: The places of its items for a lecture of 50 minutes, if it has such a plan.
         extras: The items that a teacher can add to the assignment.
         saved_ms: When each version of a teacher's own chapter was saved.
@@ -76,6 +78,7 @@ class ChapterSummary(Struct, frozen=True):
     number: int | None
     items: list[ItemSummary]
     assigned: list[ItemSummary]
+    planned: list[ItemSummary]
     short_plan: tuple[int, ...]
     extras: list[ItemSummary]
     saved_ms: list[int]

@@ -37,6 +37,7 @@ from webapp.classroom.own_chapters.pictures import ReadPicture, chapter_with_pic
 from webapp.classroom.people import admission
 from webapp.classroom.people.access import TOKEN_SECRET, Access, Tokens, allow, check, current
 from webapp.classroom.people.admission import new_token_id
+from webapp.classroom.wording import Titles
 from webapp.i18n.text_validation import line
 from webapp.lessons.lesson import Lesson
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
@@ -412,6 +413,12 @@ class Classes:
                     return self._own_lessons.get(slug, item.files, self.pictures(class_id))
         return None
 
+    def lesson_of(self, class_id: str, item: LessonItem) -> Lesson:
+        """Return an item's lesson. A teacher's own is as in this item, even after an edit. Raises like ``lesson``."""
+        if item.files is None:
+            return self.lesson(item.name)
+        return self._own_lessons.get(item.name, item.files, self.pictures(class_id))
+
     def _own(self, class_id: str) -> Classroom:
         """Return the class in order to change it, and become its owner if necessary. Raises Refused."""
         with self.rooms.lock:
@@ -589,6 +596,7 @@ class Classes:
             )
             wall_ms = self.wall_ms()
             at_us = self.rooms.clock_us(stage)
+            new_events = [Titles(self.lesson).added_to(event, state.coursework) for event in new_events]
             new_events = [self._with_stage(event, stage, at_us) for event in new_events]
             entries = [
                 ClassEntry(seq, wall_ms, actor, stage, at_us, msgspec.json.encode(event).decode())

@@ -15,12 +15,11 @@ import segno
 from flask import Response, request
 from msgspec import Meta, Struct, structs
 
-from engine import SCENARIOS
 from engine.model.outcomes import Refused
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import accounts, require_account, signed_in, with_account
 from webapp.classroom import answers
-from webapp.classroom.jobs import CHALLENGES, PoseQuestion, public_challenge
+from webapp.classroom.jobs import PoseQuestion, public_challenge
 from webapp.classroom.lecture import overlays
 from webapp.classroom.model import chapters, commands
 from webapp.classroom.model.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, ClassChapter, Item
@@ -52,16 +51,14 @@ from webapp.classroom.people.personal_data import (
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
-from webapp.course.question_kinds import ALL_KINDS
+from webapp.classroom.wording import PollTexts, Titles
 from webapp.i18n.catalog import Language
 from webapp.i18n.languages import current_language
 from webapp.i18n.text_validation import PICTURE_MAX
-from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import HTML_MAX, SHIPPED, YAML_MAX, Lesson, LessonFiles, Library
-from webapp.lessons.outline import NUMBERS
 from webapp.lessons.question import NextOperation
 from webapp.lessons.rendering import render, render_for_students
-from webapp.lessons.views import lesson_boot, lesson_summary
+from webapp.lessons.views import lesson_boot
 from webapp.rooms.registry import Rooms
 from webapp.rooms.sharing import detached
 from webapp.rooms.views import sandbox_boot
@@ -83,7 +80,7 @@ from webapp.server.requests import Done, ErrorAnswer, http_status, rejected
 from webapp.server.site import Site, arguments, bearer_token, body, site
 from webapp.settings import ServerSettings
 from webapp.store.account_store import AccountRow
-from webapp.store.log_store import StoreFailed
+from webapp.store.log_store import RoomRow, StoreFailed
 from webapp.store.sql_store import SqlClassStore
 
 feature = Feature("classroom", requests=CLASS_REQUESTS)
@@ -331,29 +328,24 @@ def listed_lectures(read_state: ReadState, member_id: str | None = None) -> list
     return lazy(map(described, range(len(read_state().lectures.history), 0, -1)))
 
 
+def titles() -> Titles:
+    """Return the titles of items in the language of the request."""
+    return Titles(site()[Library].get, current_language())
+
+
 def item_title(item: Item) -> str:
-    """Return an item's own title, or else the site's in the language of the request."""
-    language = current_language()
-    match item:
-        case _ if item.title:
-            return item.title
-        case chapters.WHAT_IF:
-            return language.words["what_if.title"]
-        case chapters.LessonItem(name=slug) if any(lesson.slug == slug for lesson in site()[Library]):
-            return f"{NUMBERS.get(slug, '')} {lesson_summary(site()[Library].get(slug))['title']}".strip()
-        case chapters.SandboxItem(name=name, packed="") if name in SCENARIOS:
-            return scenario_summary(SCENARIOS[name])["title"]
-        case chapters.ExerciseItem(name=name) if name in exercises():
-            return language.text("exercise", exercises()[name].title)
-        case chapters.ChallengeItem(custom=dict() as custom) if isinstance(custom.get("title"), str):
-            return custom["title"] or language.words["item.challenge"]
-        case chapters.ChallengeItem(name=name) if name in CHALLENGES:
-            return language.words[f"challenge.{name}.title"]
-        case chapters.QuestionItem(name=name) if name in ALL_KINDS:
-            return language.words[f"question.kind.{name}"]
-        case chapters.TicketsItem():
-            return language.words["ticket.title"]
-    return language.words[f"item.{item.kind}"]
+    return titles().current(item)
+
+
+def poll_texts(class_id: str) -> PollTexts:
+    """Return the words of a class's live questions in the language of the request."""
+    classes = site()[Classes]
+
+    def room(room_id: str) -> RoomRow | None:
+        with classes.step():
+            return classes.rooms.store.room(room_id)
+
+    return PollTexts(partial(classes.lesson_of, class_id), room, current_language())
 
 
 # Pages
@@ -581,23 +573,28 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
     assignment = state.coursework.assignments.get(chapter_id)
     assignable, optional = state.coursework.assignable(chapter_id, chapter)
 
-    def described(item: Item) -> answers.ItemSummary:
+    def described(item: Item, title: str = "") -> answers.ItemSummary:
         return answers.ItemSummary(
             key=item.key,
             kind=item.kind,
             name=item.name,
-            title=item_title(item),
+            title=title or item_title(item),
             notes=item.notes,
             is_optional=item.key in optional,
             is_graded=item.is_graded,
+            can_be_assigned=item.can_be_assigned,
         )
 
     def described_by_key(key: str) -> answers.ItemSummary:
-        known_items = read_state().coursework.known_items.get(chapter_id, {})
-        return described(known_items.get(key) or chapters.course_item(key))
+        coursework = read_state().coursework
+        if item := coursework.known_items.get(chapter_id, {}).get(key):
+            was_assigned = (chapter_id, key) in coursework.titles
+            return described(item, titles().of_column(coursework, chapter_id, key) if was_assigned else "")
+        return described(chapters.course_item(key))
 
     # These include removed items, of which there can be thousands.
     assigned_keys = list(state.coursework.assigned(chapter_id))
+    planned_keys = () if assignment else state.coursework.keys_to_assign(chapter_id, chapter, None)
     extra_keys = [key for key in assignable if key in optional]
     return answers.ChapterSummary(
         id=chapter_id,
@@ -605,6 +602,7 @@ def _chapter_summary(read_state: ReadState, chapter_id: str) -> answers.ChapterS
         number=chapters.chapter_number(chapter_id),
         items=[described(item) for item in chapter.items],
         assigned=lazy(map(described_by_key, assigned_keys)),
+        planned=lazy(map(described_by_key, planned_keys)),
         short_plan=chapters.SHORT_PLANS.get(chapter_id, ()),
         extras=lazy(map(described_by_key, extra_keys)),
         saved_ms=[version.saved_ms for version in state.coursework.versions.get(chapter_id, ())],
@@ -842,7 +840,8 @@ def export_student(class_id: str, member: str) -> Response:
         state = classes.preload(class_id).state
         log = log_lines(classes.store, class_id, _export_step)
         rooms = ((room, read_room_log(classes.rooms.store, room, _export_step)) for room in _room_ids(class_id))
-        return student_export(state, class_id, member, log, rooms)
+        questions = poll_texts(class_id).for_export(classes.reader(class_id), member)
+        return student_export(state, class_id, member, log, rooms) | {"questions": questions}
 
     return _export_file(class_id, f"{member}.json", exported)
 

@@ -19,14 +19,18 @@ from sqlalchemy import select
 from engine.model.outcomes import Refused
 from webapp import system
 from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, create_link_token
+from webapp.classroom.model.chapters import LessonItem
 from webapp.classroom.model.events import ClassNamed, LinkReplaced, read_event, snake_case
-from webapp.classroom.model.state import ClassState, fold
+from webapp.classroom.model.state import ClassState
+from webapp.classroom.own_chapters.own_lessons import parsed
 from webapp.classroom.people.access import TOKEN_SECRET, Tokens
 from webapp.classroom.people.admission import as_typed, new_token_id, replace_links
 from webapp.classroom.people.personal_data import erase_student, log_lines, read_log, student_export
+from webapp.classroom.wording import PollTexts
 from webapp.cli.console import fail, json_option, settings_or_fail
 from webapp.i18n.catalog import counted, sentence
 from webapp.i18n.text_validation import lookalike_key
+from webapp.lessons.lesson import Lesson, built_in
 from webapp.server.limits.retention import DAY_MS, wall_ms
 from webapp.server.pieces import json_pieces
 from webapp.settings import ServerSettings, settings_file
@@ -292,7 +296,13 @@ def export_student(class_id: str, student: str) -> None:
         state = _class_state(stores.classes, class_id)
         rooms = ((room, stores.rooms.entries(room)) for room in stores.classes.class_room_ids(class_id))
         exported = student_export(state, class_id, _member(state, student), log_lines(stores.classes, class_id), rooms)
+        texts = PollTexts(_lesson_of, stores.rooms.room)
+        exported["questions"] = texts.for_export(lambda: state, exported["member"])
         click.echo(b"".join(json_pieces(exported)))
+
+
+def _lesson_of(item: LessonItem) -> Lesson:
+    return parsed(item.name, item.files) if item.files else built_in().get(item.name)
 
 
 @classes.command("delete-student")
@@ -328,10 +338,13 @@ def _class_row(store: SqlClassStore, class_id: str) -> ClassRow:
 def _class_state(store: SqlClassStore, class_id: str) -> ClassState:
     if _class_row(store, class_id).is_deleted:
         fail(f"the deletion of this class was interrupted. To finish it: quorumscope classes delete {class_id}")
+    state = ClassState()
     try:
-        return fold(read_event(entry.event) for entry in read_log(store, class_id))
+        for entry in read_log(store, class_id):
+            state.apply(read_event(entry.event), entry.wall_ms)
     except Refused:
         fail(f"the class {class_id} is from another version of Quorumscope, so you can only delete all of it")
+    return state
 
 
 def _class_facts(store: SqlClassStore, row: ClassRow) -> Facts:

@@ -7,4 +7,6 @@ incidents/      a YAML file for each real incident
 challenges.py   the challenges
 exercises/      a Python file for each of the lab's exercises. A server only reads them, so this isn't a package
 words/          a folder for each language
+
+asked_until_4_0.json has the titles and predictions that the classes of earlier versions were given. Never change it.
 """

@@ -201,6 +201,14 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
     situation: Sentence | None = None
 
 
+class PredictionTexts(Struct, frozen=True):
+    """A lesson's prediction without markup: its heading, its paragraphs, and the label of each choice by its ID."""
+
+    question: str
+    story: list[str]
+    labels: dict[str, str]
+
+
 class WrongChoice(Struct, frozen=True):
     """Why a decision or a cause is wrong, and its own run, which shows that at ``until_us``.
 
@@ -294,6 +302,12 @@ def _decided_us(question: Question) -> Us:
     return max(deciding_operation.responded_us or last_change_us, next_command_us)
 
 
+def asks_about(operation: NextOperation) -> Sentence:
+    """Return the question about an operation, such as "What does B read?"."""
+    facts = {name: value for name, value in named(operation).items() if name in ("client", "value", "amount")}
+    return Sentence(f"question.asks.next.{operation.kind}", facts)
+
+
 def ask_next(
     paused: MonitoredCluster,
     operation: NextOperation,
@@ -326,7 +340,6 @@ def ask_next(
         choices = ["ok", "fail", "unknown"]
 
     quorums = {name: getattr(settings, name) for name in ("w", "r") if name in protocol_of(settings).settings}
-    facts = {name: value for name, value in named(operation).items() if name in ("client", "value", "amount")}
     ends_instantly = ended in operations_in(start).values()
     card = QuestionCard(
         from_us=paused_us,
@@ -337,7 +350,7 @@ def ask_next(
         rules=(),
         past=(),
         then=(),
-        asks=Sentence(f"question.asks.next.{ended.type}", facts),
+        asks=asks_about(operation),
         choices=[(choice, _label(asks, choice)) for choice in (*choices, DEPENDS)],
     )
     replay = sorted([*snapshot, *changes], key=lambda change: change.at_us)

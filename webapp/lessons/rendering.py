@@ -4,15 +4,15 @@ import copy
 import re
 from collections.abc import Iterator
 from functools import partial
-from typing import NamedTuple
 
 from lxml import etree
 
 from engine.model.commands import EnterLine
 from webapp.i18n.catalog import ENGLISH, Language, listed
-from webapp.lessons.experiment import UNSURE, LessonStep
+from webapp.lessons.experiment import LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.prose import BLOCKS, CONDITIONAL, Element, applies, plain, source
+from webapp.lessons.question import PredictionTexts
 
 # A task looks like the goal of a puzzle.
 GOAL_CLASSES = "card small accent goal"
@@ -251,21 +251,12 @@ def plain_translation(block: Element, lesson: Lesson, language: Language) -> str
     return plain(_translated(block, lesson, language))
 
 
-class PredictionTexts(NamedTuple):
-    """A prediction without markup: its heading, its paragraphs, and the label of each choice by its ID."""
-
-    question: str
-    story: list[str]
-    labels: dict[str, str]
-
-
 def prediction_texts(lesson: Lesson, step_id: str, language: Language) -> PredictionTexts:
     """Return a prediction's words, without the paragraphs that depend on a run. Raises Refused("unknown_step")."""
     step = lesson.experiment.steps[lesson.experiment.place(step_id)]
     section = _render_section(lesson, step, language)
     story = section.xpath("div/p[not(@hidden or descendant-or-self::*[@data-applies or @data-number])]")
     labels = {field.get("value"): plain(field.getparent()) for field in section.iter("input")}
-    labels[UNSURE] = language.words["lesson.unsure"]
     return PredictionTexts(plain(section[0]), [plain(paragraph) for paragraph in story], labels)
 
 

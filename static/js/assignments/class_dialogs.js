@@ -2,7 +2,7 @@
  * The dialogs of the teacher's page of a class.
  *
  * @import { ClassRequests } from "../lib/class_requests.js"
- * @import { ChapterSummary, ClassCommand, ClassSummary, ItemResult, RemovedStudent, StudentResults } from "../wire.js"
+ * @import { ChapterSummary, ClassCommand, ClassSummary, ItemResult, ItemSummary, RemovedStudent, StudentResults } from "../wire.js"
  * @typedef {{ class_id: string, has_lti: boolean, limits: Record<string, number> }} ClassPageBoot
  * @typedef {{ boot: ClassPageBoot, requests: ClassRequests, summary: ClassSummary, students: StudentResults[],
  *   removed: RemovedStudent[], draw(): void, load(): Promise<void>, send(command: ClassCommand): Promise<void> }} Page
@@ -13,7 +13,7 @@ import { button, checkbox, copyField, Dialog, onFields } from "../classroom/form
 import { signOutLink } from "../classroom/sign_in.js";
 import { createClass, isLinkSaved, noteLinkSaved } from "../classroom/teacher_access.js";
 import { resultText } from "../learner/hand_in.js";
-import { chapterName, day, fileName, moment } from "../lib/class_requests.js";
+import { chapterName, day, fileName, inAWeek, moment } from "../lib/class_requests.js";
 import { download, oneAtATime } from "../lib/dom.js";
 import { forOtherDevices, sharedUrlOf } from "../lib/links.js";
 import { addSignIn, classesAs, removeSignIns } from "../lib/sign_ins.js";
@@ -46,6 +46,19 @@ function resultTable(title, note, rows) {
     .slice(0, firstRow.length)
     .map((name) => t(`results.head.${name}`));
   return table(title, heads, rows, { isTitled: true });
+}
+
+/** Name the items of a chapter that no assignment can have. @param {readonly ItemSummary[]} items */
+function leftOut(items) {
+  const liveOnly = items.filter(({ can_be_assigned }) => !can_be_assigned);
+  if (!liveOnly.length) return nothing;
+  return html`<div class="card small accent"><b>${t("assignment.left_out")}</b>
+    <ul>${liveOnly.map((item) => html`<li>${kindAndTitle(item)}</li>`)}</ul></div>`;
+}
+
+/** An item without a title is called by its kind. @param {ItemSummary} item */
+function kindAndTitle({ kind, title }) {
+  return title === t(`item.${kind}`) ? title : `${t(`item.${kind}`)}: ${title}`;
 }
 
 /** Return true if a student has only joined: no platform, no attendance, and no hand-in. @param {StudentResults} student */
@@ -248,10 +261,13 @@ export class ClassDialogs {
       <button class="button" name="step" value="choose">${label}</button></form>`;
   }
 
-  /** Edit an assignment's dates and optional items, or withdraw it. @param {ChapterSummary} chapter */
-  assignment({ id, title, assigned, extras, due_ms, opens_ms, number }) {
-    const { boot, requests } = this.page;
-    const localDeadline = deadlineText(due_ms ?? 0);
+  /** Set the dates and optional items of a chapter's assignment, or withdraw it. @param {ChapterSummary} chapter */
+  assignment(chapter) {
+    const { id, title, extras, due_ms, opens_ms, number } = chapter;
+    const { boot, requests, summary } = this.page;
+    const isNew = due_ms === null;
+    const assigned = isNew ? chapter.planned : chapter.assigned;
+    const localDeadline = deadlineText(due_ms ?? inAWeek(summary.now_ms));
     const save = (/** @type {FormData} */ fields) => {
       const typed = String(fields.get("due"));
       const chosen_ms = deadlineOf(typed);
@@ -264,12 +280,16 @@ export class ClassDialogs {
     const openNow = () => this.send({ type: "assign", chapter: id, due_ms, opens_ms: 0 });
     const assignedKeys = new Set(assigned.map(({ key }) => key));
     const extra = (/** @type {(typeof extras)[number]} */ item) => html`<label class="check">
-      <input type="checkbox" name="extra" value=${item.key} ?checked=${assignedKeys.has(item.key)}>${t(`item.${item.kind}`)}: ${item.title}</label>`;
+      <input type="checkbox" name="extra" value=${item.key} ?checked=${assignedKeys.has(item.key)}>${kindAndTitle(item)}</label>`;
     const count = (/** @type {string} */ kind) => assigned.filter((item) => item.kind === kind).length;
+    const changes = html`${opens_ms > summary.now_ms ? button(t("assignment.open_now"), openNow) : nothing}
+      ${button(t("assignment.withdraw"), () => this.send({ type: "assign", chapter: id, due_ms: null }))}
+      <span class="soft">${t("assignment.withdraw_about")}</span>`;
     this.dialog.open(
       t("assignment.of", { title }),
       () => html`<form class="form" @submit=${onFields(save)}>
         <p>${t("assignment.has", { lessons: count("lesson"), questions: count("question") })}${count("tickets") ? ` ${t("assignment.has_tickets")}` : ""}</p>
+        ${number ? nothing : leftOut(chapter.items)}
         <div class="form-field"><div class="row dates">
           <label class="form-field">${t("assignment.opening")}<input name="opens" type="datetime-local" value=${opens_ms ? deadlineText(opens_ms) : ""}></label>
           <label class="form-field">${t("assignment.deadline")}<input name="due" type="datetime-local" required value=${localDeadline}></label></div>
@@ -277,10 +297,8 @@ export class ClassDialogs {
         ${this.lateWork(id)}
         ${extras.length ? html`<fieldset><legend>${t(number ? "assignment.extras" : "assignment.own_extras")}</legend>${extras.map(extra)}</fieldset>` : nothing}
         ${boot.has_lti ? copyField("lti-parameter", t("lti.parameter"), `chapter=${requests.id}.${id}`, t("lti.parameter_about")) : nothing}
-        <p class="row"><button class="button primary">${t("class.save")}</button>
-          ${opens_ms > this.page.summary.now_ms ? button(t("assignment.open_now"), openNow) : nothing}
-          ${button(t("assignment.withdraw"), () => this.send({ type: "assign", chapter: id, due_ms: null }))}
-          <span class="soft">${t("assignment.withdraw_about")}</span></p>
+        <p class="row"><button class="button primary">${t(isNew ? "assignment.create" : "class.save")}</button>
+          ${isNew ? nothing : changes}</p>
       </form>`,
     );
   }

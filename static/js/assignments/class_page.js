@@ -11,7 +11,7 @@ import { button } from "../classroom/forms.js";
 import { entrance, rememberButton, signOutLink } from "../classroom/sign_in.js";
 import { isLinkSaved } from "../classroom/teacher_access.js";
 import { resultText } from "../learner/hand_in.js";
-import { assignForWeek, day, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
+import { day, fileName, isTaught, reasonOf } from "../lib/class_requests.js";
 import { byId, setText } from "../lib/dom.js";
 import { checkNetwork, whyUnreachable } from "../lib/links.js";
 import { keptUntil } from "../lib/retention.js";
@@ -257,9 +257,9 @@ class ClassPage {
 
   /** @param {ChapterSummary} chapter */
   assignmentCell(chapter) {
-    const { id, due_ms, opens_ms } = chapter;
+    const { due_ms, opens_ms } = chapter;
     if (due_ms === null)
-      return button(t("assignment.assign"), () => this.send(assignForWeek(id, this.summary.now_ms)), "small wraps");
+      return button(`${t("assignment.create")}…`, () => this.dialogs.assignment(chapter), "small wraps");
     const isOver = due_ms < this.summary.now_ms;
     const label = `${t(isOver ? "assignment.was_due" : "assignment.due", { at: day(due_ms) })}…`;
     const opening = html`<small>${t("assignment.opens", { at: day(opens_ms) })}</small>`;
@@ -357,6 +357,12 @@ if (page.summary) void syncCookies();
 // After the editor, show the teacher's own chapters. They come last.
 if (location.hash === "#own") {
   document.querySelector(".class-grid th:last-child")?.scrollIntoView({ block: "nearest" });
+  history.replaceState(null, "", location.pathname + location.search);
+}
+// A lecture's summary leads here to assign its chapter.
+const chapterToAssign = page.summary?.chapters.find(({ id }) => location.hash === `#assign=${id}`);
+if (chapterToAssign) {
+  page.dialogs.assignment(chapterToAssign);
   history.replaceState(null, "", location.pathname + location.search);
 }
 addEventListener("pageshow", ({ persisted }) => persisted && page.load());

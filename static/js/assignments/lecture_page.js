@@ -3,7 +3,7 @@ import { nothing } from "lit";
 import { studentSummary, teacherSummary } from "../classroom/lecture_summary.js";
 import { QuestionClusters } from "../classroom/question_clusters.js";
 import { entrance } from "../classroom/sign_in.js";
-import { assignForWeek, mayRetry, reasonOf } from "../lib/class_requests.js";
+import { mayRetry, reasonOf } from "../lib/class_requests.js";
 import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -30,8 +30,7 @@ async function load() {
     if (!mayRetry(summary, 0)) show(nothing, byId("lecture"));
     return;
   }
-  const assign = (/** @type {string} */ chapter) => requests.do(assignForWeek(chapter, summary.now_ms)).then(load);
-  if (isTeacher) show(teacherSummary(summary, clusters, assign), byId("lecture"));
+  if (isTeacher) show(teacherSummary(summary, clusters, id), byId("lecture"));
   else show(studentSummary(summary, clusters, id, t("lecture.title")), byId("lecture"));
 }
 

@@ -10,12 +10,11 @@ import { chapterName, moment } from "../lib/class_requests.js";
 import { announced } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { button } from "./forms.js";
 import { cardStory, pollTexts, votes } from "./poll.js";
 import { sentRunLink } from "./sent_runs.js";
 
-/** @param {LectureSummary} summary @param {QuestionClusters} clusters @param {(chapter: string) => unknown} assign */
-export function teacherSummary(summary, clusters, assign) {
+/** @param {LectureSummary} summary @param {QuestionClusters} clusters @param {string} classId */
+export function teacherSummary(summary, clusters, classId) {
   const { chapters, questions, now_ms } = summary;
   const isSharedLaptop = "shared" in document.documentElement.dataset;
   const warning = isSharedLaptop ? ` ${t("lecture.keep_running")}` : "";
@@ -23,8 +22,8 @@ export function teacherSummary(summary, clusters, assign) {
     const { id, due_ms, can_be_assigned } = chapter;
     if (due_ms !== null) return nextStep(chapter, t("lecture.assigned", { deadline: deadline(due_ms, now_ms) }));
     if (!can_be_assigned) return nextStep(chapter, t("lecture.nothing_to_assign"));
-    const action = button(t("lecture.assign"), () => assign(id), "primary");
-    return nextStep(chapter, t("lecture.assign_about") + warning, action);
+    const action = link(`${t("lecture.assign")}…`, `teach/${classId}#assign=${id}`);
+    return nextStep(chapter, t("lecture.assign_next") + warning, action);
   };
   return html`${heading(t("lecture.title"), summary)}${chapters.map(homework)}${sentRuns(summary)}
     ${questionList(t("lecture.hardest_first"), t("lecture.no_questions"), questions, clusters)}`;
@@ -33,8 +32,6 @@ export function teacherSummary(summary, clusters, assign) {
 /** @param {LectureSummary} summary @param {QuestionClusters} clusters @param {string} classId @param {string} title */
 export function studentSummary(summary, clusters, classId, title) {
   const { chapters, questions, now_ms } = summary;
-  const link = (/** @type {string} */ label, /** @type {string} */ path) =>
-    html`<a class="button primary" href=${urlOf(path)}>${label}</a>`;
   const homework = (/** @type {LectureChapter} */ chapter) =>
     chapter.due_ms === null
       ? nextStep(chapter, t("lecture.not_assigned"), link(t("lecture.practice"), `course/${chapter.id}`))
@@ -43,6 +40,9 @@ export function studentSummary(summary, clusters, classId, title) {
   return html`${heading(title, summary)}${chapters.length ? chapters.map(homework) : course}${sentRuns(summary)}
     ${questionList(t("lecture.your_answers"), t("lecture.no_answers"), questions, clusters)}`;
 }
+
+/** @param {string} label @param {string} path */
+const link = (label, path) => html`<a class="button primary" href=${urlOf(path)}>${label}</a>`;
 
 /** @param {string} text @param {LectureSummary} summary */
 const heading = (text, { title, began_ms }) =>

@@ -138,10 +138,8 @@ export function day(ms) {
 
 const WEEK_MS = 7 * 86_400_000;
 
-/** @param {string} chapter @param {number} now_ms the server's time @returns {ClassCommand} */
-export function assignForWeek(chapter, now_ms) {
-  return { type: "assign", chapter, due_ms: new Date(now_ms + WEEK_MS).setHours(23, 59, 59, 999) };
-}
+/** Return the usual deadline of a new assignment. @param {number} now_ms the server's time */
+export const inAWeek = (now_ms) => new Date(now_ms + WEEK_MS).setHours(23, 59, 59, 999);
 
 /** @param {Pick<ChapterSummary, "number" | "title">} chapter */
 export function chapterName({ number, title }) {

@@ -46,12 +46,13 @@ test("a lecture ends with its summary, and students who come later are welcomed"
   const ben = await week.student("Ben");
   await ben.shows("#cover", "You’re in, Ben");
 
-  await teacher.press(".lecture-next button", "Assign this chapter");
-  await teacher.shows(".lecture-next", "✓ Assigned");
+  const assignPath = teacher.one(".lecture-next a").href.replace(/^.*?teach/, "teach");
+  await teacher.goto(assignPath, () => true);
+  await teacher.press("#class-dialog .primary", "Assign");
+  await teacher.shows(".class-grid", "Due");
   await anna.shows(".lecture-next", "Open your assignment");
   await projector.shows("#cover", "Your assignment is due");
 
-  await teacher.goto(`teach/${week.id}`, () => true);
   await teacher.press(".class-top button", "Lecture summaries…");
   await teacher.shows("#class-dialog li", "Chapter 1");
   await teacher.press(".class-grid button.primary", "Teach live");

@@ -10,7 +10,9 @@ from webapp.assignments import results
 from webapp.classroom.model import commands as c
 from webapp.classroom.model import events
 from webapp.classroom.model.chapters import ExerciseItem
+from webapp.classroom.wording import Titles
 from webapp.i18n.catalog import ENGLISH
+from webapp.lessons.lesson import built_in
 from webapp.server.pieces import zip_pieces
 
 pytestmark = pytest.mark.slow
@@ -19,7 +21,7 @@ pytestmark = pytest.mark.slow
 def table(book: Gradebook, decimal: results.DecimalMark = "point") -> list[str]:
     titles = {"c1": "Week 1", "c2": "=Week 2"}
     return "".join(
-        results.results_csv(lambda: book.state, titles, lambda item: item.title, decimal, ENGLISH, 0)
+        results.results_csv(lambda: book.state, titles, Titles(built_in().get).of_column, decimal, ENGLISH, 0)
     ).splitlines()
 
 
@@ -108,7 +110,9 @@ def test_other_tasks_can_run_after_each_question_chapter_and_student() -> None:
     book.record(events.QuestionAsked(("A", "B")))
     pauses: list[str] = []
     "".join(
-        results.results_csv(lambda: book.state, {"c1": ""}, str, "point", ENGLISH, 0, lambda: pauses.append("table"))
+        results.results_csv(
+            lambda: book.state, {"c1": ""}, lambda *_: "", "point", ENGLISH, 0, lambda: pauses.append("table")
+        )
     )
     b"".join(results.code_archive(lambda: book.state, book.with_code, lambda: pauses.append("archive")))
     list(zip_pieces([], lambda: pauses.append("directory")))

@@ -15,7 +15,6 @@ from webapp.classroom.model import commands, events
 from webapp.classroom.model.events import LECTURE_MS
 from webapp.classroom.model.state import ClassState
 from webapp.i18n.catalog import ENGLISH
-from webapp.lessons.experiment import UNSURE
 from webapp.lessons.lesson import built_in
 from webapp.lessons.rendering import prediction_texts
 from webapp.runs.replay import pack
@@ -177,7 +176,7 @@ def test_a_prediction_is_in_the_language_of_the_student(taught: Taught) -> None:
     (spanish,) = json.loads(call(taught.known.server, "GET", path, token=taught.tokens["Ada"]).content)["questions"]
     texts = prediction_texts(built_in().get("five-masters"), STEP.id, TRANSLATED["es"])
     assert (spanish["text"], spanish["story"]) == (texts.question, texts.story)
-    assert set(spanish["choices"]) == set(texts.labels.values())
+    assert set(spanish["choices"]) == {*texts.labels.values(), TRANSLATED["es"].words["lesson.unsure"]}
 
 
 def test_all_words_of_a_prediction_can_be_translated() -> None:
@@ -192,7 +191,7 @@ def test_each_prediction_of_the_course_has_its_words() -> None:
         for step in lesson.experiment.steps:
             if step.kind == "predict":
                 texts = prediction_texts(lesson, step.id, ENGLISH)
-                assert texts.labels.keys() == {*step.choices, UNSURE}
+                assert texts.labels.keys() == {*step.choices}
                 # A dash stands for a number that only a run can fill in.
                 assert all(text and "–" not in text for text in (texts.question, *texts.story, *texts.labels.values()))
 
@@ -205,9 +204,10 @@ def test_votes_outlast_their_chapter(taught: Taught) -> None:
     taught.ask(lesson, 0, Ada=0)
     assert [chapter["can_be_assigned"] for chapter in taught.summary()["chapters"]] == [False, True]
     assert taught.summary("Ada")["chapters"] == []
+    asked = taught.summary("Ada")["questions"]
     taught.known.do("delete_chapter", chapter=lesson)
     assert [chapter["id"] for chapter in taught.summary()["chapters"]] == [opinion]
-    assert taught.column("text", "Ada") == ["A prediction that’s no longer in its lesson"]
+    assert taught.summary("Ada")["questions"] == asked
 
 
 def test_an_unknown_lecture_is_refused(taught: Taught) -> None:

@@ -197,7 +197,11 @@ def test_points_and_votes_outlast_an_operation_that_the_engine_no_longer_has(hal
     older = [structs.replace(entry, event=entry.event.replace('"type":"write"', '"type":"put"')) for entry in hall.log]
     hall.classes.store.rewrite_class(hall.id, older)
     hall.restart()
-    table = "".join(results.results_csv(lambda: hall.state, {chapter: ""}, lambda item: item.kind, "point", ENGLISH, 0))
+    table = "".join(
+        results.results_csv(
+            lambda: hall.state, {chapter: ""}, lambda _, __, key: key.partition("-")[0], "point", ENGLISH, 0
+        )
+    )
     assert table.splitlines()[1] == "Ada,,1,1,Solved,0,1,1"
 
 
@@ -364,9 +368,3 @@ def test_the_table_counts_attendance_and_live_answers_but_gives_no_points_for_th
     hall.teach(c.MergeMembers(spare.actor, ada.actor))
     _, *rows = csv.reader(io.StringIO("".join(results.results_csv(lambda: hall.state, {}, str, "point", ENGLISH, 0))))
     assert rows == [["Student 1", "", "0", "1", "2", "1"], ["Student 3", "", "0", "1", "2", "0"]]
-
-
-def test_spreadsheets_neither_run_nor_convert_a_cell() -> None:
-    for cell in ("=1", "+1", "-1", "@a", "\ta", "＝1", '"=1', "3/5", "007"):
-        assert results.safe_cell(cell) == f"'{cell}"
-    assert [results.safe_cell(cell) for cell in ("a=1", "a;=1")] == ["a=1", "a;'=1"]

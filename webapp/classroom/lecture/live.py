@@ -34,9 +34,11 @@ from webapp.classroom.people.access import Access, are_branches, check
 from webapp.classroom.people.anonymity import without_names
 from webapp.content.worksheets import problems_of
 from webapp.course.question_kinds import draw
+from webapp.i18n.catalog import ENGLISH
 from webapp.lessons.experiment import UNSURE, BrokenLesson, LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
+from webapp.lessons.rendering import prediction_texts
 from webapp.lessons.solutions import Moves, as_proof, has_reached, solution_in
 from webapp.rooms.quotas import RunCache
 from webapp.rooms.registry import Rooms
@@ -386,17 +388,18 @@ class LiveClasses:
             raise Refused("not_now")
         if step_id == live.step:
             return []
-        experiment = self.lesson(item.name).experiment
+        lesson = self.lesson(item.name)
+        experiment = lesson.experiment
         place = experiment.place(step_id)
         step = experiment.steps[place]
         mode: events.Mode = "solo" if step.kind == "puzzle" else "watch"
         step_events: list[Event] = [events.StepChanged(step.id), ModeChanged(mode)]
 
         earlier = live.prediction_in(step.id)
-        if earlier and mode == "watch" and _is_worth_resuming(earlier, experiment.steps):
+        if earlier and mode == "watch" and _is_worth_resuming(earlier, lesson):
             return [*step_events, *_resuming_events(earlier, step, live.poll)]
         if step.kind == "predict":
-            return [*step_events, _prediction_event(step)]
+            return [*step_events, _prediction_event(lesson, step)]
         if live.poll is None or live.poll.phase == "running":
             return step_events
 
@@ -721,15 +724,19 @@ def _step_or_first(lesson: Lesson, step_id: str | None) -> LessonStep:
     return next((step for step in steps if step.id == step_id), steps[0])
 
 
-def _prediction_event(step: LessonStep) -> QuestionAsked:
+def _prediction_event(lesson: Lesson, step: LessonStep) -> QuestionAsked:
     right = step.choices.index(step.right) if step.right in step.choices else None
-    return QuestionAsked((*step.choices, UNSURE), step=step.id, right=right)
+    texts = prediction_texts(lesson, step.id, ENGLISH)
+    return QuestionAsked((*step.choices, UNSURE), step=step.id, right=right, texts=texts)
 
 
-def _is_worth_resuming(poll: Poll, steps: Sequence[LessonStep]) -> bool:
+def _is_worth_resuming(poll: Poll, lesson: Lesson) -> bool:
     """Return True if a prediction has votes, and is unchanged in the lesson. A rehearsal has no votes."""
-    asked = structs.replace(poll.asked, stage=None)
-    return any(poll.votes) and asked in map(_prediction_event, steps)
+    step = _step_or_first(lesson, poll.asked.step)
+    if not any(poll.votes) or step.kind != "predict":
+        return False
+    current = _prediction_event(lesson, step)
+    return structs.replace(poll.asked, stage=None, texts=poll.asked.texts or current.texts) == current
 
 
 def _resuming_events(poll: Poll, step: LessonStep, current: Poll | None) -> list[Event]:

@@ -1,6 +1,6 @@
 """A class's chapters and their assignments. A chapter consists of *items*, each with a *key*."""
 
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterable
 from itertools import count
 from typing import NamedTuple
@@ -24,6 +24,11 @@ from webapp.classroom.model.events import ANY_CHAPTER, Event, HandedIn
 class ChapterVersion(Struct, frozen=True):
     chapter: ClassChapter
     saved_ms: int
+
+
+class _ReplacedItem(NamedTuple):
+    item: Item
+    until_ms: int
 
 
 class OpenPeriod(NamedTuple):
@@ -83,6 +88,10 @@ class Coursework:
         self.versions: dict[str, list[ChapterVersion]] = {}
         # By the chapter and the key: the latest form of each item that was ever saved or assigned.
         self.known_items: dict[str, dict[str, Item]] = {}
+        # By the chapter and the key: each form that an item had before an edit, the earliest first.
+        self._replaced_items: dict[tuple[str, str], list[_ReplacedItem]] = {}
+        # By the chapter and the key: the title that one of the site's items was first assigned with, if it's logged.
+        self.titles: dict[tuple[str, str], str] = {}
 
         self.assignments: dict[str, Assignment] = {}
         # The assignments that were withdrawn, and those of deleted chapters.
@@ -91,6 +100,8 @@ class Coursework:
         # The chapter and the key of each item that has had a hand-in, even if that was erased.
         self.answered: set[tuple[str, str]] = set()
         self.receipts: set[str] = set()
+        # By the chapter and the item's key: the time of its latest hand-in.
+        self.handed_in_ms: dict[tuple[str, str], int] = {}
         # By the chapter and the item's key: when the live class or an earlier deadline showed the answer.
         self.shown_ms: dict[tuple[str, str], int] = {}
         self.shown_live: set[tuple[str, str]] = set()
@@ -155,6 +166,12 @@ class Coursework:
         """Return items that were ever saved or assigned in a chapter, by their keys."""
         return {key: self.known_items[chapter_id][key] for key in keys}
 
+    def item_at(self, chapter_id: str, key: str, at_ms: int | None) -> Item:
+        """Return an item as it was at a time, or as it is now (None)."""
+        replaced = [] if at_ms is None else self._replaced_items.get((chapter_id, key), [])
+        place = bisect_right(replaced, at_ms or 0, key=lambda earlier: earlier.until_ms)
+        return replaced[place].item if place < len(replaced) else self.known_items[chapter_id][key]
+
     def assignable(self, chapter_id: str, chapter: ClassChapter) -> tuple[dict[str, Item], set[str]]:
         """Return the items that a chapter's assignment can have, and the keys of those that the teacher may leave out.
 
@@ -215,6 +232,7 @@ class Coursework:
             case HandedIn():
                 self.answered.add((event.chapter, event.key))
                 self.receipts.add(event.receipt)
+                self.handed_in_ms[event.chapter, event.key] = event.at_ms
             case events.AnswerShown(chapter_id, key):
                 self.shown_live.add((chapter_id, key))
                 self.shown_ms.setdefault((chapter_id, key), wall_ms)
@@ -236,7 +254,11 @@ class Coursework:
             return
         chapter = self.chapters[chapter_id] = content.with_ids()
         self.versions.setdefault(chapter_id, []).append(ChapterVersion(chapter, wall_ms))
-        self.known_items.setdefault(chapter_id, {}).update((item.key, item) for item in chapter.items)
+        known_items = self.known_items.setdefault(chapter_id, {})
+        for key, item in {item.key: item for item in chapter.items}.items():
+            if known_items.get(key, item) != item:
+                self._replaced_items.setdefault((chapter_id, key), []).append(_ReplacedItem(known_items[key], wall_ms))
+            known_items[key] = item
         if chapter_id in self.deleted_assignments:
             self.assignments[chapter_id] = self.deleted_assignments.pop(chapter_id)
 
@@ -267,6 +289,8 @@ class Coursework:
         assignment.keys = keys
         self.assignments[chapter_id] = assignment
         self._keep_course_items(chapter_id, keys or ())
+        for key in self.assigned(chapter_id):
+            self.titles.setdefault((chapter_id, key), event.titles.get(key, ""))
 
     def _keep_course_items(self, chapter_id: str, keys: Iterable[str]) -> None:
         """Remember assigned items and their chapter, so that the class has them even if the course no longer does."""

@@ -14,7 +14,7 @@ from engine.model.outcomes import Refused
 from engine.model.sentence import Sentence
 from engine.model.units import Us
 from webapp.classroom.model.chapters import ClassChapter
-from webapp.lessons.question import NextOperation, QuestionCard
+from webapp.lessons.question import NextOperation, PredictionTexts, QuestionCard
 
 Door: TypeAlias = Literal["open", "ask", "closed"]
 Mode: TypeAlias = Literal["watch", "solo", "together"]
@@ -119,6 +119,13 @@ class MemberRestored(_Event, frozen=True):
     member: str
 
 
+class ErasureBegan(_Event, frozen=True):
+    """A student's data is being erased. Another try needs the same random ``salt``, so this is erased last."""
+
+    member: str
+    salt: str
+
+
 class LogRewritten(_Event, frozen=True):
     """Earlier events have changed, so a process that has read them must start over."""
 
@@ -154,7 +161,8 @@ class Attended(_Event, frozen=True):
 class ItemStarted(_Event, frozen=True):
     """The class has moved to an item of a chapter. Its ``place`` counts from 0.
 
-    If it ``resumes``, the item continues where the class left it.
+    If it ``resumes``, the item continues where the class left it. After version 4.0, one of the site's items has its
+    English ``title``.
     """
 
     chapter: str
@@ -162,6 +170,7 @@ class ItemStarted(_Event, frozen=True):
     key: str
     is_detour: bool = False
     resumes: bool = False
+    title: str = ""
 
 
 class WhatIfChanged(_Event, frozen=True):
@@ -238,6 +247,7 @@ class QuestionAsked(_Event, frozen=True):
         until_us: When the class cluster will have shown the answer. Nothing may change it until then.
         possible: The results that can happen, if the answer is that it depends.
         stage: Where the class cluster was. It's added when the event is stored, since version 4.0.
+        texts: A prediction's words in English. Up to version 4.0, they weren't stored.
     """
 
     choices: tuple[str, ...]
@@ -251,6 +261,7 @@ class QuestionAsked(_Event, frozen=True):
     until_us: Us | None = None
     possible: tuple[Sentence, ...] = ()
     stage: RoomMoment | None = None
+    texts: PredictionTexts | None = None
 
 
 class QuestionAdvanced(_Event, frozen=True):
@@ -308,7 +319,8 @@ class MessageAnswered(_Event, frozen=True):
 class Assigned(_Event, frozen=True):
     """A chapter is due at a time, or was withdrawn (None). Students get it from ``opens_ms`` on.
 
-    ``keys`` has its items. Version 2.0 only stored the optional ones, as ``extras``.
+    ``keys`` has its items. Version 2.0 only stored the optional ones, as ``extras``. After version 4.0, it has
+    the English ``titles`` of the site's items that it assigns for the first time.
     """
 
     chapter: str
@@ -316,6 +328,7 @@ class Assigned(_Event, frozen=True):
     extras: tuple[str, ...] = ()
     keys: tuple[str, ...] | None = None
     opens_ms: int = 0
+    titles: dict[str, str] = {}
 
 
 class AnswerShown(_Event, frozen=True):
@@ -558,7 +571,7 @@ class GradeRefused(_Event, frozen=True):
 
 Event: TypeAlias = (
     ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
-    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | AddedToAccount
+    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten | ErasureBegan | AddedToAccount
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
     | WhatIfChanged | QuestionAdvanced | QuestionResumed | Voted | Solved | RunSent
     | ActivityAdvanced | GroupJoined | MessageAnswered

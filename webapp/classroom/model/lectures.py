@@ -39,6 +39,8 @@ class Poll(Struct):
     """A question that was asked live, during an ``item``. It has the choices by student, for each of its votes.
 
     Attributes:
+        item_title: As in ``ItemStarted``.
+        room: The class cluster when it was asked, if the item had one.
         voted_at: The cluster as the class saw it when it voted. None if there was none, or the log doesn't say.
         answered_at: That cluster when the class got the answer.
         shown_in: The steps of a lesson in which it was on screen.
@@ -48,6 +50,8 @@ class Poll(Struct):
     asked: QuestionAsked
     asked_ms: int
     item: Item | None
+    item_title: str = ""
+    room: str | None = None
     phase: Phase = "voting"
     votes: list[dict[str, int]] = field(default_factory=lambda: [{}])
     is_answered: bool = False
@@ -87,12 +91,19 @@ class Poll(Struct):
             self.answered_at = event.stage
 
 
+def own_choice(choices: Mapping[str, int], own_ids: Collection[str]) -> int | None:
+    """Return a student's choice. If they voted on two devices, the same one counts as in ``People.by_student``."""
+    own_choices = [choice for member_id, choice in choices.items() if member_id in own_ids]
+    return own_choices[-1] if own_choices else None
+
+
 class Live(Struct):
     """What the class is doing live. Each item begins with a new one, and keeps it while the class is elsewhere.
 
     Attributes:
         started: The number of the event that began it.
         item: None until the chapter has begun, or if there's only a sandbox.
+        item_title: As in ``ItemStarted``.
         is_detour: Whether the item has left the chapter's bookmark where it was.
         room: The class cluster, or None if the item has no cluster.
         branch_us: The virtual time at which “What if?” began in that room, or 0.
@@ -110,6 +121,7 @@ class Live(Struct):
     started: int = 0
     place: int = 0
     item: Item | None = None
+    item_title: str = ""
     is_detour: bool = False
     step: str | None = None
     mode: Mode = "watch"
@@ -369,7 +381,7 @@ class Lectures:
             case MemberPlaced(member_id, _, str(client)):
                 live.clients[member_id] = client
             case QuestionAsked():
-                live.poll = Poll(len(self.polls) + 1, event, wall_ms, live.item)
+                live.poll = Poll(len(self.polls) + 1, event, wall_ms, live.item, live.item_title, live.room)
                 live.poll.voted_at = event.stage if live.room else None
                 self.polls.append(live.poll)
                 if event.step:
@@ -423,7 +435,7 @@ class Lectures:
                 self._forget_from(event.chapter, place)
             item = chapter.find(event.key, event.place) or RETIRED.get(event.key)
             activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
-            self.live = Live(True, event.chapter, seq, item=item, activity=activity)
+            self.live = Live(True, event.chapter, seq, item=item, item_title=intern(event.title), activity=activity)
         self.live.place = place
         self.live.is_detour = event.is_detour
         del self.suspended[:-SUSPENDED_MAX]
