@@ -114,7 +114,7 @@ def test_erasing_a_student_reaches_a_cluster_that_was_already_shown(server: Serv
     known.do("ask_question", text="Where?")
     assert "Hyrule" in str(cluster(known, 1))
     assert known.call("DELETE", "members/m1").status == 200
-    assert "student-1" in str(cluster(known, 1)) and "Hyrule" not in str(cluster(known, 1))
+    assert "anon_" in str(cluster(known, 1)) and "Hyrule" not in str(cluster(known, 1))
 
 
 def test_a_typed_question_keeps_the_cluster_from_before_its_answer(hall: Hall) -> None:

@@ -2,6 +2,7 @@
 
 import base64
 import json
+import re
 import zlib
 
 import pytest
@@ -16,6 +17,7 @@ from tests.support.shown_runs import unpacked
 
 pytestmark = pytest.mark.server
 
+STAND_IN = re.compile(r"anon_\w+")
 PRIVATE = ("Zelda", "zelda", "Quux", "S4711", '"actor":"m1"')
 
 
@@ -41,7 +43,7 @@ def files_of(server: Server, room: str, token: str | None) -> list[str]:
 
 
 def check_anonymous(text: str) -> None:
-    assert "hi, student-1 (student-1)" in text
+    assert "anon_" in text
     assert [word for word in PRIVATE if word in text] == []
 
 
@@ -70,37 +72,34 @@ def test_no_name_stays_in_a_key_an_expected_value_or_a_longer_word(server: Serve
         zelda.do("cas", client=zelda.own["client"], key="zelda_k", expected="Zelda1", value="Quux")
         log, *others = files_of(server, teacher.room, known.token)
 
-    assert all(f'"{text}"' in log for text in ("student-1_k", "student-11", "student-1"))
+    assert len(set(STAND_IN.findall(log))) == 3
     assert [word for word in PRIVATE for text in (log, *others) if word in text] == []
 
 
-@pytest.mark.parametrize(
-    ("value", "shared"), [("ZeldaQuux", "student-1"), ("quuxzelda", "student-1"), ("HiZelda", "Histudent-1")]
-)
-def test_no_name_stays_without_its_spaces(server: Server, value: str, shared: str) -> None:
+@pytest.mark.parametrize("value", ["ZeldaQuux", "quuxzelda", "HiZelda"])
+def test_no_name_stays_without_its_spaces(server: Server, value: str) -> None:
     known = new_class(server)
     known.go_live()
     with Person(server, known.token) as teacher:
         write_as_student(known, teacher, "together", value)
-        assert f'"{shared}"' in call(server, "GET", f"r/{teacher.room}/log.jsonl", token=known.token).text
+        assert value not in call(server, "GET", f"r/{teacher.room}/log.jsonl", token=known.token).text
 
 
 INSERT = "INSERT INTO shop.orders (name, cake) VALUES ('{}', '{}');"
-# What Zelda types, and what a link has instead. None: the same.
+# What Zelda types, and what a link has instead, with ? for a stand-in. None: the same.
 LINES = {
-    INSERT.format("zelda", "Zelda Quux''s"): INSERT.format("student_1", "student_1 student_1''s"),
-    "SELECT * FROM shop.orders WHERE name = 'zelda'; -- Quux": (
-        "SELECT * FROM shop.orders WHERE name = 'student_1'; -- student_1"
-    ),
-    "nodetool getendpoints shop orders zelda": "nodetool getendpoints shop orders student_1",
+    INSERT.format("zelda", "Zelda Quux''s"): INSERT.format("?", "?"),
+    "SELECT * FROM shop.orders WHERE name = 'zelda'; -- Quux": ("SELECT * FROM shop.orders WHERE name = '?'; -- ?"),
+    "nodetool getendpoints shop orders zelda": "nodetool getendpoints shop orders ?",
     # The console runs neither of these.
-    'Zelda says "Quux': 'student_1 says "student_1',
-    INSERT.format("x", "Łucja"): INSERT.format("x", "student_3…"),
-    # A key can't grow past its limit.
-    INSERT.format("Zelda " + "k" * 26, "fig"): INSERT.format("student_1 " + "k" * 22, "fig"),
+    'Zelda says "Quux': '? says "?',
+    INSERT.format("x", "Łucja"): INSERT.format("x", "?…"),
+    # Only the first is short enough for a key.
+    INSERT.format("Zelda " + "k" * 26, "fig"): INSERT.format("?", "fig"),
+    INSERT.format("Zelda " + "k" * 27, "fig"): INSERT.format("?", "fig"),
     # These only look like the names and the ID of her classmates.
     "UPDATE shop.orders USING TIMESTAMP 4711": None,
-    "SET cake = 'Select' WHERE name = 'ada';": "SET cake = 'student_2' WHERE name = 'ada';",
+    "SET cake = 'Select' WHERE name = 'ada';": "SET cake = '?' WHERE name = 'ada';",
     "SELECT * FROM shop.orders WHERE name = 'ada';": None,
 }
 
@@ -131,7 +130,7 @@ def test_a_consoles_lines_have_no_name_and_do_the_same(server: Server) -> None:
     assert [word for word in PRIVATE for text in (link, log, *others) if word in text] == []
     commands = [json.loads(entry).get("command", {}) for entry in log.splitlines()]
     lines = [command["text"] for command in commands if command.get("type") == "line"]
-    assert lines == [changed or line for line, changed in LINES.items()]
+    assert [STAND_IN.sub("?", line) for line in lines] == [changed or line for line, changed in LINES.items()]
     assert outcomes_of(lines) == outcomes_of(list(LINES))
     with Client(server) as stranger:
         stranger.enter("unpack", packed=shared["packed"])

@@ -1,27 +1,30 @@
 """Everything that a class stores about one student: export it, or erase it.
 
-After that, the student has a number instead of a name. Results that the class has seen don't change.
+After that, the student has a number instead of a name, and their keys and values have stand-ins. Results that the
+class has seen don't change.
 """
 
 import re
+import secrets
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import nullcontext
 from functools import partial
-from itertools import chain
-from typing import TYPE_CHECKING, Any
+from itertools import chain, count
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 import msgspec
 from msgspec import Struct, structs
 
 from engine.model.commands import Read
+from engine.model.datatypes import set_text
 from engine.model.outcomes import Refused
 from webapp.classroom.model import commands, events
-from webapp.classroom.model.chapters import PACKED_MAX, QuestionItem, SandboxItem
+from webapp.classroom.model.chapters import PACKED_MAX, Item, QuestionItem, SandboxItem
 from webapp.classroom.model.events import EVENTS_AT_ONCE, Event, read_event
 from webapp.classroom.model.people import anonymous_name
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.people import anonymity
-from webapp.classroom.people.anonymity import KEY_MAX, VALUE_MAX, change_value
+from webapp.classroom.people.stand_ins import VALUE_MAX, StandIns, Typed, typed_in
 from webapp.i18n.text_validation import each_text
 from webapp.runs.replay import pack, unpack
 from webapp.store.log_store import NOBODY, ClassEntry, Entry, LogStore, RoomRow, Step
@@ -35,6 +38,10 @@ EXPORT_VERSION = 2
 # How many of a student's writes an erasure keeps in memory. Each takes up to 600 bytes.
 WRITES_AT_ONCE = 5_000
 
+# Each call stands for up to a millisecond of work.
+_CALLS_PER_PAUSE = 10
+
+ReadRoom: TypeAlias = Callable[[str], tuple[RoomRow, list[Entry]] | None]
 
 # The fields that contain what people typed, at any depth of an event. A value must still fit into a command afterward.
 _TYPED: dict[str, int | None] = {
@@ -44,10 +51,8 @@ _TYPED: dict[str, int | None] = {
 }
 # With another word in them, these parts of a chapter would have other results.
 _EXACT = ("content.items.custom.space", "content.items.custom.best", "content.items.operation")
-# The fields of a question's card that repeat what was typed into its cluster. A record's ID ends with its key.
-_REPEATED = ("key", "keys", "id", "expected", "value", "values", "choices")
-# Another try must not find the name "Student" in these.
-_PSEUDONYM = re.compile(r"(student[-_]\d+)")
+# A shorter ID in someone else's text is just a number.
+_TELLING_ID_MIN = 4
 
 # These have nothing personal, and what the class has seen depends on them.
 _KEPT = events.MemberRemoved | events.MemberRestored | events.MemberLinkReplaced | events.Voted | events.GroupJoined
@@ -152,6 +157,8 @@ class StudentData:
         self.names: dict[int, str] = {}
         # Each room that they were given, with the seq of the first such event.
         self.places: dict[str, int] = {}
+        # The salt of each try to erase them, by the seq of its event. Their stand-ins are made with the first.
+        self.salts: dict[int, str] = {}
         stages: set[str] = set()
         student_ids: set[str] = set()
         for entry in log:
@@ -167,18 +174,19 @@ class StudentData:
                 self.names[entry.seq] = event.name
             elif isinstance(event, events.MemberPlaced):
                 self.places.setdefault(event.room, entry.seq)
+            elif isinstance(event, events.ErasureBegan):
+                self.salts[entry.seq] = event.salt
         self._name_pattern = _pattern_for(set(self.names.values()))
         names = set(self.names.values()) - {self._pseudonym}
-        words = [word for name in names for word in anonymity.spellings(name, "")]
-        words += anonymity.spellings("", " ".join(student_ids))
-        self._pseudonyms = dict.fromkeys(map(str.casefold, words), self._pseudonym)
-        self._line_pseudonyms = anonymity.for_lines(self._pseudonyms)
+        self._full_names = names | {student_id for student_id in student_ids if len(student_id) >= _TELLING_ID_MIN}
+        self._words = anonymity.spellings("", " ".join(student_ids))
+        self._words.update(*(anonymity.spellings(name, "") for name in names))
         # The texts that the student has typed with a part of their name or ID. Others may have used them, too.
         self._signed: set[str] = set()
         # The values that the student has written, each with its times.
         self._written: dict[str, set[int]] = {}
-        # The chapter and the key of each item whose sandbox had such a value.
-        self._changed_items: set[tuple[str, str]] = set()
+        # By the chapter and the key: the stand-ins of each question whose sandbox has some.
+        self._changed_items: dict[tuple[str, str], list[StandIns]] = {}
         # The class may still need a copy that the teacher has shown to everyone.
         self.copies = self.places.keys() - stages
 
@@ -190,61 +198,64 @@ class StudentData:
     def without_name(self, typed: str) -> str:
         return self._name_pattern.sub(self._pseudonym, typed)
 
-    def _without_words(self, text: str, pseudonyms: dict[str, str]) -> str:
-        """Replace each word of the student's names and IDs."""
-        pieces = _PSEUDONYM.split(text)
-        pieces[::2] = [anonymity.replace_names(piece, pseudonyms) for piece in pieces[::2]]
-        return "".join(pieces)
+    def has_sent(self, entry: Entry) -> bool:
+        return entry.actor in self._member_ids
 
-    def _erased_from_typed(self, text: str, scenario: str, pseudonyms: dict[str, str], *, is_own: bool = False) -> str:
-        """Erase the student from a key, a value, or a piece of a line.
+    def _has_part_of_name(self, text: str) -> bool:
+        return not self._words.isdisjoint(anonymity.words_in(text))
 
-        One word of a name can be an ordinary word, so a text of someone else only changes if it has the whole name.
+    def _has_full_name(self, text: str) -> bool:
+        has_all_words = any(anonymity.has_all_of(text, name) for name in self._full_names)
+        return has_all_words or self._name_pattern.search(text) is not None
+
+    def stand_ins(self, row: RoomRow, entries: list[Entry], step: Step) -> StandIns:
+        """Return a log's stand-ins: for the values that the student has written, and the texts that name them.
+
+        One word of a name can be an ordinary word, so a text that only others have typed needs the whole name.
         """
-        names_them = is_own or text in self._signed or self._name_pattern.search(text)
-        if not names_them or anonymity.is_provided(text, scenario):
-            return text
-        return self._without_words(text, pseudonyms)
+        pause = _pauses(step)
+        own: set[Typed] = set()
+        for entry in entries:
+            pause()
+            for typed in typed_in(entry):
+                # A log from a chapter has no actors, so recognize the student's writes by their value and their time.
+                is_own = self.has_sent(entry) or entry.at_us in self._written.get(typed.text, ())
+                if is_own and (typed.kind == "value" or self._has_part_of_name(typed.text)):
+                    own.add(typed)
+        salt = next(iter(self.salts.values()), "")
 
-    def _erased_from_command(self, entry: Entry, scenario: str, *, is_own: bool = False) -> Entry:
-        """Return a command without the student's data.
+        def seed_of(typed: Typed) -> str | None:
+            pause()
+            is_personal = typed in own or typed.text in self._signed or self._has_full_name(typed.text)
+            return salt + typed.text if is_personal else None
 
-        A key is renamed in everyone's commands, so the run stays the same, unless the ring gives it to other replicas.
-        """
-        erase = partial(self._erased_from_typed, scenario=scenario, is_own=is_own)
-        in_line = partial(erase, pseudonyms=self._line_pseudonyms)
-        return anonymity.change_typed(entry, partial(erase, pseudonyms=self._pseudonyms), in_line)
+        return StandIns(row, entries, seed_of, pause)
 
-    def erased_from_class(self, entry: ClassEntry, step: Step) -> ClassEntry:
+    def erased_from_class(self, entry: ClassEntry, step: Step, read_room: ReadRoom = lambda _: None) -> ClassEntry:
         """Return an entry of the class log without the student's data. Call it in each of the ``rounds``."""
-        event = read_event(entry.event)
-        erased = self._erased(self._erased_from_sandboxes(event, step))
+        event = erased = read_event(entry.event)
+        if isinstance(event, events.ChapterSaved) and event.content:
+            items = (self._erased_from_item(event.chapter, item, step) for item in event.content.with_ids().items)
+            erased = structs.replace(event, content=structs.replace(event.content, items=tuple(items)))
+        elif isinstance(event, events.QuestionAsked) and event.operation and (log := read_room(entry.room)):
+            row, entries = log
+            erased = _question_with(self.stand_ins(row, [*entries, _as_entry(event.operation)], step), event)
+        erased = self._erased(erased)
         return entry if erased == event else structs.replace(entry, event=_json(erased))
 
-    def _erased_from_sandboxes(self, event: Event, step: Step) -> Event:
-        """If an event saves a chapter, erase the student's values from its packed logs, and note the changed items."""
-        if not isinstance(event, events.ChapterSaved) or event.content is None:
-            return event
-        items = list(event.content.with_ids().items)
-        for place, item in enumerate(items):
-            if isinstance(item, SandboxItem | QuestionItem) and item.packed:
-                row, entries = unpack(item.packed, partial(_pause, step))
-                erased = [self._erased_from_packed(entry, row.scenario) for entry in entries]
-                if isinstance(item, QuestionItem) and item.operation:
-                    key = self._erased_from_typed(item.operation["key"], row.scenario, self._pseudonyms)
-                    items[place] = structs.replace(item, operation=item.operation | {"key": key[:KEY_MAX]})
-                if erased != entries:
-                    self._changed_items.add((event.chapter, item.key))
-                    items[place] = structs.replace(items[place], packed=_packed_to_fit(row, erased))
-        return structs.replace(event, content=structs.replace(event.content, items=tuple(items)))
-
-    def _erased_from_packed(self, entry: Entry, scenario: str) -> Entry:
-        """A packed log has no actors, so recognize the student's writes by their value and their time."""
-
-        def erased(value: str) -> str:
-            return self._pseudonym if entry.at_us in self._written.get(value, ()) else self.without_name(value)
-
-        return self._erased_from_command(change_value(entry, erased), scenario)
+    def _erased_from_item(self, chapter_id: str, item: Item, step: Step) -> Item:
+        """Erase the student from an item's packed log and its operation, and note if that changes a question."""
+        if not (isinstance(item, SandboxItem | QuestionItem) and item.packed):
+            return item
+        row, entries = unpack(item.packed, partial(_pause, step))
+        operation = [_as_entry(item.operation)] if isinstance(item, QuestionItem) and item.operation else []
+        stand_ins = self.stand_ins(row, entries + operation, step)
+        if not stand_ins:
+            return item
+        for entry in operation:
+            self._changed_items.setdefault((chapter_id, item.key), []).append(stand_ins)
+            item = structs.replace(item, operation=msgspec.json.decode(stand_ins.in_entry(entry).command))
+        return structs.replace(item, packed=_packed_to_fit(row, list(map(stand_ins.in_entry, entries))))
 
     def _erased(self, event: Event) -> Event:
         """Return an event without the student's data. Most of their own are replaced. In others, only texts change."""
@@ -258,36 +269,15 @@ class StudentData:
             return events.DataErased()
         if isinstance(event, events.HandedIn):
             # Another student's answer may be a value that this student has written.
-            if (event.chapter, event.key) not in self._changed_items:
-                return event
-            return structs.replace(event, answer=self._erased_from_choice(event.answer, "value"))
+            answer = event.answer
+            for stand_ins in self._changed_items.get((event.chapter, event.key), ()):
+                answer = _choice_with(stand_ins, answer)
+            return structs.replace(event, answer=answer)
         if isinstance(event, events.QuestionAsked) and event.step is not None:
-            return event  # Its choices come from a lesson.
-        is_read = isinstance(event, events.QuestionAsked) and isinstance(event.operation, Read)
-        erase = self._erased_from_choice if is_read else self._erased_from_field
-        fields = each_text(msgspec.to_builtins(event), erase)
-        if isinstance(event, events.QuestionAsked) and event.card:
-            fields = each_text(fields, self._erased_from_card)
-        return msgspec.convert(fields, Event)
-
-    def _erased_from_card(self, text: str, path: str) -> str:
-        """Erase the student from the keys and values of a question about a cluster."""
-        field = path.rpartition(".")[2]
-        if field not in _REPEATED:
-            return text
-        if field == "id":
-            owner, slash, key = text.rpartition("/")
-            return owner + slash + self._erased_from_card(key, "key") if slash else text
-        erased = self._erased_from_typed(text, "", self._pseudonyms)
-        return text if erased == text else erased[: KEY_MAX if field.startswith("key") else VALUE_MAX]
-
-    def _erased_from_choice(self, text: str, path: str) -> str:
-        """The choices of a question about a read are values that people have written."""
-        if path.rpartition(".")[2] in ("choices", "value", "values"):
-            values_in_text = [value for value in self._written if value in text]
-            for value in sorted(values_in_text, key=len, reverse=True):
-                text = re.sub(rf"(?<!\w){re.escape(value)}(?!\w)", self._pseudonym, text)
-        return self._erased_from_field(text, path)
+            return event  # Its words come from a lesson.
+        if isinstance(event, events.ItemStarted | events.Assigned):
+            return event  # Their titles are the site's.
+        return msgspec.convert(each_text(msgspec.to_builtins(event), self._erased_from_field), Event)
 
     def _erased_from_field(self, text: str, path: str) -> str:
         """Replace the student's names in a text, if the field at this path is one that people type."""
@@ -297,21 +287,14 @@ class StudentData:
         length_max = _TYPED[field]
         return self.without_name(text)[:length_max]
 
-    def erased_from_room(self, entry: Entry, scenario: str) -> Entry:
-        """Return the entry of a room's log without the student's data."""
-        if entry.actor in self._member_ids:
-            own = structs.replace(change_value(entry, lambda _: self._pseudonym), actor=NOBODY)
-            return self._erased_from_command(own, scenario, is_own=True)
-        return self._erased_from_command(change_value(entry, self.without_name), scenario)
-
     def rounds(self, room_entries: Iterable[Entry]) -> Iterator[None]:
         """Note what the student has written, and yield whenever it's time to erase that. Usually, that's once."""
         writes = 0
         for entry in room_entries:
-            if entry.actor not in self._member_ids:
+            if not self.has_sent(entry):
                 continue
-            for text in anonymity.typed_in(entry):
-                if len(self._signed) < WRITES_AT_ONCE and self._without_words(text, self._pseudonyms) != text:
+            for _, text in typed_in(entry):
+                if len(self._signed) < WRITES_AT_ONCE and self._has_part_of_name(text):
                     self._signed.add(text)
             if value := msgspec.json.decode(entry.command).get("value"):
                 self._written.setdefault(value, set()).add(entry.at_us)
@@ -320,6 +303,43 @@ class StudentData:
                     yield
                     self._written.clear()
         yield
+
+
+def _as_entry(operation: object) -> Entry:
+    """Return a question's operation like an entry of a log. It has no time yet."""
+    return Entry(0, -1, NOBODY, _json(operation))
+
+
+def _question_with(stand_ins: StandIns, asked: events.QuestionAsked) -> Event:
+    """Return a question about an operation with the stand-ins of its cluster, also in its card."""
+
+    def replaced(text: str, path: str) -> str:
+        match path.rpartition(".")[2]:
+            case "key" | "keys":
+                return stand_ins.of("key", text)
+            case "id" if "/" in text:
+                # A record's ID ends with its key.
+                owner, _, key = text.partition("/")
+                return f"{owner}/{stand_ins.of('key', key)}"
+            case "expected" | "value" | "values":
+                return _choice_with(stand_ins, text)
+            case "choices" if isinstance(asked.operation, Read):
+                return _choice_with(stand_ins, text)
+        return text
+
+    return msgspec.convert(each_text(msgspec.to_builtins(asked), replaced), Event)
+
+
+def _choice_with(stand_ins: StandIns, choice: str) -> str:
+    """Return a read's result with the stand-ins. It's one value, or several."""
+    longest_first = sorted((text for text in stand_ins.replaced if text in choice), key=len, reverse=True)
+    if not longest_first:
+        return choice
+    alternatives = "|".join(map(re.escape, longest_first))
+    whole_value = rf"(?:^|(?<=\{{)|(?<=, ))(?:{alternatives})(?=$|\}}|, )"
+    changed = re.sub(whole_value, lambda value: stand_ins.of("value", value[0]), choice)
+    is_set = changed != choice and changed.startswith("{")
+    return set_text(changed[1:-1].split(", ")) if is_set else changed
 
 
 def _pattern_for(names: set[str]) -> re.Pattern[str]:
@@ -348,6 +368,12 @@ def _pause(step: Step) -> None:
         pass
 
 
+def _pauses(step: Step) -> Callable[[], None]:
+    """Return a function that's cheap to call often, and occasionally pauses."""
+    calls = count(1)
+    return lambda: None if next(calls) % _CALLS_PER_PAUSE else _pause(step)
+
+
 def erase_student(
     store: SqlClassStore, logs: SqlLogStore, class_id: str, state: ClassState, member: str, step: Step = nullcontext
 ) -> None:
@@ -358,11 +384,36 @@ def erase_student(
     Raises:
         Refused: unknown_member, or unknown_class if that's deleted in the meantime.
     """
+    _identities(state, member)  # Refuses an unknown one.
+    student = state.people.members[state.people.merged(member)]
+    # First keep the student from adding more.
+    removal = [] if student.removed else [events.MemberRemoved(student.id)]
+    with step():
+        if store.class_row(class_id) is None:
+            raise Refused("unknown_class", "class")
+        store.append_as_operator(class_id, map(_json, [*removal, events.ErasureBegan(student.id, secrets.token_hex())]))
     data = StudentData(state, read_log(store, class_id, step), member)
-    removed = _json(events.MemberRemoved(data.member))
+
+    def read_room(room_id: str) -> tuple[RoomRow, list[Entry]] | None:
+        with step():
+            row = logs.room(room_id)
+        return (row, list(read_room_log(logs, room_id, step))) if row else None
+
+    def erase_from_room(row: RoomRow, entries: list[Entry]) -> None:
+        stand_ins = data.stand_ins(row, entries, step)
+
+        def of_others(entry: Entry) -> Entry:
+            return entry if data.has_sent(entry) else stand_ins.in_entry(entry)
+
+        def of_all(entry: Entry) -> Entry:
+            return structs.replace(stand_ins.in_entry(entry), actor=NOBODY if data.has_sent(entry) else entry.actor)
+
+        # Another try finds the student's texts in their own commands, so those go last.
+        for change in (of_others, of_all) if stand_ins else (of_all,):
+            logs.rewrite(row.id, change, data.without_name, step)
 
     def erase(entry: ClassEntry) -> None:
-        erased = data.erased_from_class(entry, step)
+        erased = data.erased_from_class(entry, step, read_room)
         if erased != entry:
             with step():
                 store.rewrite_class(class_id, [erased])
@@ -375,13 +426,10 @@ def erase_student(
         return entries[0]
 
     with step():
-        # First keep the student from adding more.
-        if not state.people.members[data.member].removed:
-            store.append_as_operator(class_id, [removed])
         room_ids = store.class_room_ids(class_id)
     # Another try would need the student's values, then their rooms, and then their names. So those go in that order.
     room_entries = chain.from_iterable(read_room_log(logs, room_id, step) for room_id in room_ids)
-    needed_seqs = {*data.names, *data.places.values()}
+    needed_seqs = {*data.names, *data.salts, *data.places.values()}
     for _ in data.rounds(room_entries):
         for entry in read_log(store, class_id, step):
             if entry.seq not in needed_seqs:
@@ -390,14 +438,11 @@ def erase_student(
         if room_id in data.copies:
             with step():
                 logs.delete_rooms([room_id])
-        else:
-            with step():
-                row = logs.room(room_id)
-            if row:
-                logs.rewrite(room_id, partial(data.erased_from_room, scenario=row.scenario), data.without_name, step)
+        elif log := read_room(room_id):
+            erase_from_room(*log)
     for seq in data.places.values():
         erase(entry_at(seq))
-    without_names = [data.erased_from_class(entry_at(seq), step) for seq in data.names]
+    without_names = [data.erased_from_class(entry_at(seq), step) for seq in (*data.names, *data.salts)]
     with step():
         store.rewrite_class(class_id, without_names)
         store.append_as_operator(class_id, [_json(events.LogRewritten())])

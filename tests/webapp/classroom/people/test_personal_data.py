@@ -1,6 +1,7 @@
 """Export and erase a student or a class, also one that version 1.0 made."""
 
 import json
+import re
 import subprocess
 from contextlib import nullcontext
 from typing import Any
@@ -20,6 +21,7 @@ from webapp.classroom.people import personal_data
 from webapp.classroom.people.personal_data import erase_student, log_lines, student_export
 from webapp.runs.replay import pack, unpack
 from webapp.server.pieces import json_pieces
+from webapp.store import sql_store
 from webapp.store.log_store import ClassEntry, ClassRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
@@ -74,7 +76,7 @@ def test_a_student_is_exported_and_erased_with_both_of_their_names(busy: Hall, m
     assert (len(kim.hand_ins), busy.state.lectures.room_of("m2")) == (1, copies["m2"])
     assert sorted(busy.state.lectures.polls[0].choices.values()) == [0, 1, 2]
     written = [json.loads(entry.command).get("value") for entry in busy.site.rooms.log(copies["m2"])[1]]
-    assert [value for value in written if value] == ["student-1", "hello student-1"]
+    assert [value[:5] for value in written if value] == ["anon_", "anon_"]
     for gone in ("m1", "m3"):
         with pytest.raises(Refused, match="removed"):
             busy.classes.access(busy.classes.tokens.issue(busy.id, busy.state, "student", gone))
@@ -95,7 +97,8 @@ def test_a_value_that_a_student_wrote_is_also_erased_from_the_choices_of_a_quest
     hall.erase("m1")
     assert b"555 0123" not in stored(hall)
     hall.restart()
-    assert "student-1" in hall.sees(hall.viewer).poll.choices
+    (stand_in,) = logged(hall, hall.state.lectures.stage, "value")
+    assert stand_in in hall.sees(hall.viewer).poll.choices
 
 
 def test_a_students_value_is_erased_from_a_chapters_sandbox_and_others_keep_their_points(hall: Hall) -> None:
@@ -116,7 +119,7 @@ def test_a_students_value_is_erased_from_a_chapters_sandbox_and_others_keep_thei
         assert "555 0123" not in str(unpack(msgspec.to_builtins(item)["packed"]))
     (answered,) = hall.hand_ins.earlier(ben, chapter, key)
     right = hall.hand_ins.question(ben, chapter, key)[0]["answer"]["right"]
-    assert (answered.outcome, answered.answer, right) == ("solved", "student-1", "student-1")
+    assert (answered.outcome, answered.answer) == ("solved", right)
     assert hall.refused(hall.teacher, c.RestoreMember(anna.actor)) == "unknown_member"
 
 
@@ -141,36 +144,22 @@ def test_a_name_is_erased_from_a_key_whoever_uses_it(hall: Hall, operation: Read
         hall.erase(zelda.actor)
     assert [text for text in (b"zelda", b"quux", b"s4711") if text in stored(hall).lower()] == []
     hall.restart()
-    assert set(logged(hall, room, "key")) == {"student-1_student-1"}
+    (stand_in,) = set(logged(hall, room, "key"))
     item = msgspec.to_builtins(hall.state.coursework.chapters[chapter].items[0])
-    assert item["operation"]["key"] == "student-1_student-1"
+    assert item["operation"]["key"] == hall.state.lectures.polls[0].asked.operation.key == stand_in
     assert "zelda" not in str(unpack(item["packed"]))
-
-
-def test_a_class_can_go_on_if_an_erased_key_has_moved_to_other_replicas(hall: Hall) -> None:
-    zelda = hall.join("Zelda Quux")
-    hall.teach(SANDBOX, c.SetMode("together"))
-    hall.submit(Configure(n=3, w=2, r=2))
-    hall.site.rooms.submit(hall.place(zelda), zelda.actor, Write("A", "zelda", "fig"))
-    hall.submit(Read("B", "zelda", read_from="n2"))
-    hall.erase(zelda.actor)
-    hall.restart()
-    with pytest.raises(Refused, match="log_outdated"):
-        hall.submit(Read("B", "x"))
-    hall.teach(SANDBOX)
-    hall.submit(Read("B", "x"))
-    assert b"zelda" not in stored(hall).lower()
 
 
 def test_a_name_is_erased_from_a_consoles_lines_but_a_lessons_own_rows_stay(hall: Hall) -> None:
     ada = hall.join("Ada Quux")
     hall.teach(c.GoToItem("cassandra", 2), c.SetMode("together"))
     room = hall.place(ada)
-    line = "UPDATE shop.orders SET cake = 'for {}' WHERE name = 'ada';"
-    hall.site.rooms.submit(room, ada.actor, EnterLine(line.format("Quux")))
+    line = "UPDATE shop.orders SET cake = '{}' WHERE name = 'ada';"
+    hall.site.rooms.submit(room, ada.actor, EnterLine(line.format("for Quux")))
     hall.erase(ada.actor)
     hall.restart()
-    assert logged(hall, room, "text") == [line.format("student_1")]
+    (erased,) = logged(hall, room, "text")
+    assert re.fullmatch(line.format(r"anon_\w+"), erased)
 
 
 def test_a_teachers_words_stay_if_they_only_look_like_a_part_of_a_name(hall: Hall) -> None:
@@ -182,20 +171,24 @@ def test_a_teachers_words_stay_if_they_only_look_like_a_part_of_a_name(hall: Hal
     assert [logged(hall, hall.state.lectures.stage, field) for field in ("key", "value")] == [["my_list"], ["to do"]]
 
 
-# The erasure has 17 steps.
 @pytest.mark.slow
-@pytest.mark.parametrize("steps", range(0, 17, 4))
-def test_an_interrupted_erasure_can_be_finished(hall: Hall, steps: int) -> None:
-    anna = hall.join("Zerberine")
+@pytest.mark.parametrize("steps", range(0, 36, 7))
+def test_an_interrupted_erasure_can_be_finished(hall: Hall, steps: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(sql_store, "_REWRITES_AT_ONCE", 1)
+    anna = hall.join("Zerberine Quux")
     hall.teach(SANDBOX, c.SetMode("together"))
-    hall.site.rooms.submit(hall.place(anna), anna.actor, Write("A", "x", "call 555 0123"))
-    hall.teach(c.AskQuestion(Read("B", "x")))
+    hall.submit(Configure(n=3, w=2, r=2))
+    room = hall.place(anna)
+    hall.site.rooms.submit(room, anna.actor, Write("A", "zerberine", "call 555 0123"))
+    hall.teach(c.AskQuestion(Read("B", "zerberine")))
     allowed = [nullcontext()] * steps
     with pytest.raises(IndexError):
         erase_student(hall.classes.store, hall.site.store, hall.id, hall.state, "m1", allowed.pop)
     hall.restart()
     hall.erase("m1")
-    assert [text for text in (b"555 0123", b"Zerberine") if text in stored(hall)] == []
+    assert [text for text in (b"555 0123", b"zerberine", b"salt") if text in stored(hall).lower()] == []
+    hall.restart()
+    assert set(logged(hall, room, "key")) == {hall.state.lectures.polls[0].asked.operation.key}
 
 
 def test_a_worker_that_has_only_read_the_class_forgets_an_erased_student(hall: Hall) -> None:
