@@ -113,7 +113,7 @@ LIMITS = {
 TOKENS_MAX = 100
 
 # Each session that ends is stored, so one link mustn't make any number of them.
-SESSIONS_PER_LINK = "1000/day"
+SESSIONS_PER_DAY = 1_000
 
 
 class CreateClass(Struct, frozen=True, forbid_unknown_fields=True):
@@ -533,7 +533,7 @@ def exchange_cookies() -> JsonResponse[list[cookies.KeptToken]]:
 def begin_session(class_id: str) -> JsonResponse[answers.SessionToken]:
     """Trade the token of a link for one that can be signed out alone."""
     access = allowed(class_id, "identify")
-    RateLimit("too_many_tries", SESSIONS_PER_LINK, site().limits.addresses).hit(access.principal)
+    RateLimit("too_many_tries", f"{SESSIONS_PER_DAY}/day", site().limits.addresses).hit(access.principal)
     token = site()[Classes].tokens.sign(sessions.begin(access), like=bearer_token())
     return JsonResponse(answers.SessionToken(token))
 
@@ -569,7 +569,7 @@ def own_links(class_id: str) -> JsonResponse[answers.OwnLinks]:
     # The link may have been replaced while this request was waiting. Then it mustn't get the new one.
     check(access, state)
     link = next(classes.sessions.links(first))
-    next_link = next(later for later in classes.sessions.links(first) if later.key not in ending_keys)
+    next_link = next((later for later in classes.sessions.links(first) if later.key not in ending_keys), link)
     return JsonResponse(answers.OwnLinks(classes.tokens.sign(link), classes.tokens.sign(next_link)))
 
 

@@ -9,6 +9,7 @@ import { fromAccount, personOf } from "../lib/sign_ins.js";
 import { writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { endTraces, sendEndedTraces, storedTraces } from "../lib/traces.js";
+import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 
 startReadingPage();
@@ -24,7 +25,7 @@ if (isForSigningIn) {
 }
 
 for (const form of document.querySelectorAll("form")) {
-  if (form.hasAttribute("data-forgets")) beforeSubmit(form, endOpenedLinks);
+  if (form.hasAttribute("data-forgets")) beforeSubmit(form, askAboutLinks);
   if (form.hasAttribute("data-keeps")) beforeSubmit(form, keepTokens);
   if (form.id === "everywhere") beforeSubmit(form, () => replaceLinks(form));
 }
@@ -61,10 +62,23 @@ function beforeSubmit(form, act) {
   onSubmit(form, oneAtATime(submit));
 }
 
-/** A class of the account may also have come by its link, which is still in the browser's history. */
-async function endOpenedLinks() {
+/** A class of the account may also have come by its link. Return what that has left in this browser. */
+async function tracesOfLinks() {
   await syncAccount(true);
-  endTraces(fromAccount().map(personOf).flatMap(storedTraces));
+  return fromAccount().map(personOf).flatMap(storedTraces);
+}
+
+/** Return false if the page for signing out takes over, because it has to ask whether a link should end. */
+async function askAboutLinks() {
+  if (!(await tracesOfLinks()).length) return true;
+  location.assign(urlOf("sign-out"));
+  return false;
+}
+
+/** End the sessions that the account's have replaced in this browser. */
+async function endEarlierSessions() {
+  const traces = await tracesOfLinks();
+  endTraces(traces.map((trace) => ({ ...trace, keepsLink: true })));
   // If this fails, the next page tries again.
   await sendEndedTraces();
 }
@@ -83,7 +97,7 @@ async function keepTokens() {
 async function replaceLinks(form) {
   const fields = new FormData(form);
   const students = fields.has("students");
-  if (!fields.has("links") && !students) return endOpenedLinks().then(() => true);
+  if (!fields.has("links") && !students) return endEarlierSessions().then(() => true);
 
   const hasTokens = await syncAccount(true);
   // The sessions end first, or one of them could fetch the new links. The account's tokens end with them.

@@ -1,6 +1,9 @@
 /**
  * The people and the data that a sign-out removes. Each has a box to check. By default, only earlier students stay.
  *
+ * For a link that was opened here, no default is safe. If it stays, the next person finds it in the browser's history.
+ * If it ends, so does every bookmark of it, also a co-teacher's. So the person has to choose.
+ *
  * @import { SignIn } from "../lib/sign_ins.js"
  * @import { OwnLinks } from "../wire.js"
  */
@@ -8,18 +11,20 @@ import { forgetProgress, forgetWork } from "../learner/stored_work.js";
 import { ENDED, linksOf, updateNames } from "../lib/class_requests.js";
 import { personOf, signIns, signOut, syncCookies, tracesOf } from "../lib/sign_ins.js";
 import { clearStored, EXPECTED_ACCOUNT, writeStored } from "../lib/storage.js";
-import { STUBS_PER_REQUEST } from "../lib/traces.js";
+import { STUBS_PER_REQUEST, storedTraces } from "../lib/traces.js";
 import { SAVED_LINK, syncAccount } from "./teacher_access.js";
 
 /** The name of the account's box. */
 export const ACCOUNT = "account";
 
-/** Return the name of the box that ends someone's link. @param {SignIn} signIn */
-export const linkBoxOf = (signIn) => `link ${personOf(signIn)}`;
+/** Return the name of the choice that keeps or ends someone's link. @param {SignIn} signIn */
+export const linkChoiceOf = (signIn) => `link ${personOf(signIn)}`;
 
 export class SignOut {
   /** The names of the boxes that are unchecked. @type {Set<string>} */
   unchecked = new Set();
+  /** "keep" or "end", by the name of the choice. @type {Map<string, string>} */
+  linkChoices = new Map();
   /** They have no box, and go with any sign-out. @type {Set<string>} */
   deadTokens = new Set();
   /** By person. @type {Map<string, OwnLinks>} */
@@ -33,8 +38,10 @@ export class SignOut {
   /** Find out who is signed in. */
   async load() {
     await syncAccount(this.hasAccount);
-    await Promise.all([updateNames(this.hasOwnBox), syncCookies()]);
-    for (const signIn of this.people) {
+    const mayBeShown = (/** @type {SignIn} */ signIn) =>
+      this.hasOwnBox(signIn) || storedTraces(personOf(signIn)).length > 0;
+    await Promise.all([updateNames(mayBeShown), syncCookies()]);
+    for (const signIn of signIns().filter(mayBeShown)) {
       const stubs = tracesOf(signIn).map(({ stub }) => stub);
       const answer = await linksOf(signIn, stubs.slice(0, STUBS_PER_REQUEST));
       if (!("error" in answer)) this.links.set(personOf(signIn), answer);
@@ -67,13 +74,14 @@ export class SignOut {
   }
 
   /** @param {SignIn} signIn */
-  endsLink = (signIn) => this.hasLeftLink(signIn) && !this.unchecked.has(linkBoxOf(signIn));
+  endsLink = (signIn) => this.linkChoices.get(linkChoiceOf(signIn)) === "end";
 
-  /** Someone with a box only loses a link if they've seen that, and its successor. @param {SignIn} signIn */
-  keepsLink = (signIn) => {
-    const owner = this.people.find((person) => personOf(person) === this.boxOf(signIn));
-    return owner !== undefined && !this.endsLink(owner);
-  };
+  /** Return the people who leave with a box, and have to choose about their link. @param {string} box */
+  withLeftLink(box) {
+    return signIns().filter(
+      (signIn) => this.boxOf(signIn) === box && this.isLeaving(signIn) && this.hasLeftLink(signIn),
+    );
+  }
 
   /** Return the token of the link that will work after the sign-out, if it's known. @param {SignIn} signIn */
   wayBack(signIn) {
@@ -89,6 +97,12 @@ export class SignOut {
     return signIns().filter((signIn) => !this.isLeaving(signIn));
   }
 
+  /** Work shouldn't stay on a shared computer. On a device that remembers a student, it may be their only copy. */
+  get suggestsDeletingWork() {
+    const students = this.people.filter(({ role }) => role === "student");
+    return students.length > 0 && !this.staying.length && students.every(({ lasts }) => lasts === "session");
+  }
+
   /** @param {{ endsAccount: boolean, endsProgress: boolean, onDelay: () => void }} options */
   async finish({ endsAccount, endsProgress, onDelay }) {
     for (const { id, role } of signIns().filter(this.isLeaving))
@@ -97,6 +111,6 @@ export class SignOut {
     if (endsProgress) forgetProgress();
     clearStored("quorumscope.", true);
     if (endsAccount) writeStored(EXPECTED_ACCOUNT, null);
-    await signOut(this.isLeaving, { keepsLink: this.keepsLink, endsAccount, onDelay });
+    await signOut(this.isLeaving, { endsLink: this.endsLink, endsAccount, onDelay });
   }
 }

@@ -17,7 +17,7 @@ import { urlOf } from "../lib/urls.js";
 import { isolated, listed, t } from "../lib/words.js";
 import { checkbox, copyField, onFields } from "./forms.js";
 import { rememberButton } from "./sign_in.js";
-import { ACCOUNT, linkBoxOf, SignOut } from "./sign_out.js";
+import { ACCOUNT, linkChoiceOf, SignOut } from "./sign_out.js";
 import { isLinkSaved } from "./teacher_access.js";
 
 /** Stores who has just signed out, until the page has loaded again. */
@@ -40,29 +40,46 @@ function row(signIn) {
   const lasts = t(signIn.lasts === "session" ? "sign_out.for_session" : "sign_in.remembered");
   return html`<div>${checkbox(personOf(signIn), labelOf(signIn), "", isLeaving(signIn))}
     <small class="check-note">${lasts}${rememberButton(signIn.token, draw)}</small></div>
-    ${isLeaving(signIn) ? [linkBox(signIn), linkToSave(signIn)] : nothing}`;
+    ${linkQuestions(personOf(signIn))}${isLeaving(signIn) && needsLink(signIn) ? linkToSave(signIn, t("sign_out.save_link")) : nothing}`;
 }
+
+/** @param {string} box */
+const linkQuestions = (box) => repeat(signOut.withLeftLink(box), personOf, linkQuestion);
 
 /** @param {SignIn} signIn */
-function linkBox(signIn) {
-  if (!signOut.hasLeftLink(signIn)) return nothing;
-  const hint = t(signIn.role === "student" ? "sign_out.end_link_own" : "sign_out.end_link_shared");
-  return html`<div class="check-note">${checkbox(linkBoxOf(signIn), t("sign_out.end_link"), hint, signOut.endsLink(signIn))}</div>`;
+function linkQuestion(signIn) {
+  const name = linkChoiceOf(signIn);
+  const option = (/** @type {string} */ value, /** @type {string} */ label, /** @type {string} */ hint) =>
+    html`<label class="check explained">
+      <input type="radio" name=${name} value=${value} required ?checked=${signOut.linkChoices.get(name) === value}>
+      <span>${label} <small>${hint}</small></span></label>`;
+  const endHint = t(signIn.role === "student" ? "sign_out.end_link_own" : "sign_out.end_link_shared");
+  return html`<fieldset>
+      <legend>${t(`sign_out.left_link.${signIn.role}`, { title: signIn.title || t("class.title") })}</legend>
+      ${option("keep", t("sign_out.keep_link"), t("sign_out.keep_link_about"))}
+      ${option("end", t("sign_out.end_link"), endHint)}
+    </fieldset>
+    ${signOut.endsLink(signIn) ? linkToSave(signIn, t("sign_out.save_new_link")) : nothing}`;
 }
 
-/** Show the link that leads back, if it's new, or if a teacher hasn't saved it. @param {SignIn} signIn */
-function linkToSave(signIn) {
+/** Return true if someone may have no link to come back with. @param {SignIn} signIn */
+function needsLink(signIn) {
+  if (signOut.endsLink(signIn)) return false;
+  if (signIn.role === "teacher") return !isLinkSaved(signIn.id, signOut.wayBack(signIn) ?? "");
+  return signIn.role === "student" && signIn.isCurrent && !signOut.hasLeftLink(signIn);
+}
+
+/** Show the link that leads back. @param {SignIn} signIn @param {string} heading */
+function linkToSave(signIn, heading) {
   const { id, role } = signIn;
   const link = signOut.wayBack(signIn);
-  const isNew = signOut.endsLink(signIn);
-  const isOnlyWayBack = role === "teacher" && !isLinkSaved(id, link ?? "");
-  if (!link || !(isNew || isOnlyWayBack)) return nothing;
+  if (!link) return nothing;
   const { label, address } = {
     teacher: { label: t("class.link"), address: urlOf(`teach/${id}#teacher=${link}`) },
     student: { label: t("assignment.own_link"), address: sharedUrlOf(`class/${id}#student=${link}`) },
     viewer: { label: t("class.projector_link"), address: sharedUrlOf(`class/${id}/projector#viewer=${link}`) },
   }[role];
-  return html`<div class="card small accent form"><b>${t(isNew ? "sign_out.save_new_link" : "sign_out.save_link")}</b>
+  return html`<div class="card small accent form"><b>${heading}</b>
     ${copyField(`link-${personOf(signIn).replace(" ", "-")}`, label, address)}</div>`;
 }
 
@@ -84,22 +101,23 @@ function draw() {
     return show(nobody, byId("sign-out"));
   }
   const note = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
-    if (target.checked) unchecked.delete(target.name);
+    if (target.type === "radio") signOut.linkChoices.set(target.name, target.value);
+    else if (target.checked) unchecked.delete(target.name);
     else unchecked.add(target.name);
     draw();
   };
   const unsent = waitingOfOthers(signOut.staying).length;
   const isStudentLeaving = rows.some((signIn) => signIn.role === "student" && isLeaving(signIn));
-  const isLastStudent = isStudentLeaving && !signOut.staying.length;
   const isAnyoneLeaving = signIns().some(isLeaving) || (account && !unchecked.has(ACCOUNT));
   show(
     html`${confirmation(rows)}<form class="card form" @change=${note} @submit=${onFields(submit)}>
       ${account ? checkbox(ACCOUNT, t("sign_out.account", account), "", true) : nothing}
+      ${linkQuestions(ACCOUNT)}
       ${repeat(rows, personOf, row)}
       ${deadTokens.size ? html`<p class="soft">${t("sign_out.dead")}</p>` : nothing}
       ${isStudentLeaving ? html`<p>${t("sign_out.way_back")}</p>` : nothing}
       ${unsent ? html`<p class="card small accent">${t("sign_out.unsent", {}, unsent)}</p>` : nothing}
-      <div class="section">${checkbox("progress", t("sign_out.progress"), t("sign_out.progress_about"), isLastStudent)}</div>
+      <div class="section">${checkbox("progress", t("sign_out.progress"), t("sign_out.progress_about"), signOut.suggestsDeletingWork)}</div>
       <p><button class="button primary" ?disabled=${!isAnyoneLeaving}>${t("sign_out.title")}</button></p></form>`,
     byId("sign-out"),
   );

@@ -154,14 +154,14 @@ export function updateSignIn(signIn, changes) {
 }
 
 /**
- * Sign people out: end their tokens on the server, and take them out of this browser.
+ * Sign people out: end their sessions on the server, and take them out of this browser.
  * @param {(signIn: SignIn) => boolean} isEnded
- * @param {{ keepsLink?: (signIn: SignIn) => boolean, endsAccount?: boolean, onDelay?: () => void }} [options]
+ * @param {{ endsLink?: (signIn: SignIn) => boolean, endsAccount?: boolean, onDelay?: () => void }} [options]
  */
-export async function signOut(isEnded, { keepsLink = () => false, ...options } = {}) {
+export async function signOut(isEnded, { endsLink = () => false, ...options } = {}) {
   const isGone = withProjectors(isEnded);
   for (const signIn of read().map(withToken).filter(isGone))
-    endTraces(tracesOf(signIn).map((trace) => ({ ...trace, keepsLink: keepsLink(signIn) })));
+    endTraces(tracesOf(signIn).map((trace) => ({ ...trace, keepsLink: !endsLink(signIn) })));
   await removeSignIns(isEnded, options);
 }
 

@@ -1,7 +1,7 @@
 /** How people get into a browser and out again: with a link, a new class, or an account. */
 import assert from "node:assert/strict";
 import { Entrance, earlierStudents } from "../../../static/js/classroom/entrance.js";
-import { linkBoxOf, SignOut } from "../../../static/js/classroom/sign_out.js";
+import { linkChoiceOf, SignOut } from "../../../static/js/classroom/sign_out.js";
 import {
   createClass,
   isLinkSaved,
@@ -324,8 +324,8 @@ inBrowser("before an account is deleted, the browser remembers its classes", asy
 // Signing out
 
 /** Return a person whose link the server trades for a session, and the token of that. */
-function withLink(browser, name) {
-  const person = { ...browser.person(name), token: `link${name}.signature0-and-the-ending` };
+function withLink(browser, name, changes) {
+  const person = { ...browser.person(name, changes), token: `link${name}.signature0-and-the-ending` };
   const session = `session${name}.signature0.${ending(person.token)}`;
   for (const token of [person.token, session])
     browser.holders.set(token, { id: person.id, title: person.title, role: person.role, name });
@@ -339,12 +339,13 @@ function withLink(browser, name) {
 
 for (const endsLink of [true, false]) {
   inBrowser(
-    `a sign-out ends the session, and ${endsLink ? "by default" : "can spare"} the opened link`,
+    `a sign-out ends the session, and ${endsLink ? "if they choose that" : "on its own never"} the opened link`,
     async (browser) => {
       const [fay, session] = withLink(browser, "Fay");
       assert.equal(await visitor(browser, REMEMBER).open(fay), session);
       const signOut = await openSignOut();
-      if (!endsLink) signOut.unchecked.add(linkBoxOf(fay));
+      assert.deepEqual(namesOf(signOut.withLeftLink(personOf(fay))), ["Fay"]);
+      if (endsLink) signOut.linkChoices.set(linkChoiceOf(fay), "end");
       assert.equal(signOut.wayBack(fay), endsLink ? "next" : fay.token);
       await signOut.finish({});
       assert.deepEqual(new Set(endedStubs(browser)), new Set([session, fay.token].map(stubOf)));
@@ -352,6 +353,28 @@ for (const endsLink of [true, false]) {
     },
   );
 }
+
+inBrowser(
+  "signing out of an account asks about its class's link, which a co-teacher may have saved",
+  async (browser) => {
+    const [teacher] = withLink(browser, "", { role: "teacher" });
+    useAccount(browser, ["math", "art"]);
+    await syncAccount(true);
+    await visitor(browser).open(teacher);
+    const signOut = await openSignOut(true);
+    assert.deepEqual(signOut.withLeftLink("account").map(personOf), ["math teacher"]);
+    await signOut.finish({ endsAccount: true });
+    assert.deepEqual(keepsLinks(browser), [true]);
+  },
+);
+
+inBrowser("the next student can't end someone's link by signing them out", async (browser) => {
+  await visitor(browser, REMEMBER).open(withLink(browser, "Fay")[0]);
+  const dev = browser.person("Dev");
+  browser.routes["POST classes/math/session"] = { token: dev.token };
+  await visitor(browser, { endsOther: true }).open(dev);
+  assert.deepEqual(keepsLinks(browser), [true]);
+});
 
 inBrowser("a student who joined with the code keeps the link that they've saved", async (browser) => {
   const [fay, session] = withLink(browser, "Fay");
@@ -393,6 +416,14 @@ inBrowser("by default, only earlier students stay, if their tokens can work agai
   assert.deepEqual(namesOf(signOut.staying), ["Fay", "removed"]);
   await signOut.finish({});
   assert.deepEqual(namesOf(signIns()), ["Fay", "removed"]);
+});
+
+inBrowser("by default, a sign-out only deletes the work of a student who isn't remembered", async (browser) => {
+  const fay = browser.person("Fay");
+  for (const lasts of ["session", "remembered"]) {
+    await addSignIn({ ...fay, lasts });
+    assert.equal((await openSignOut()).suggestsDeletingWork, lasts === "session");
+  }
 });
 
 inBrowser("a class goes with its account, and a projector with its teacher", async (browser) => {

@@ -64,6 +64,8 @@ def sign_out(page: Page) -> None:
     page.wait_for_selector("#sign-out form")
     for student in page.locator("#sign-out [type=checkbox]:not([name=progress])").all():
         student.check()
+    for link in page.locator("#sign-out [value=keep]").all():
+        link.check()
     press(page, "Sign out")
     expect(page.locator("#sign-out")).to_contain_text("No one is signed in")
 

@@ -93,7 +93,7 @@ const actions = {
       await tab.settle();
       for (const box of tab.all("#sign-out [type=checkbox]")) if (!box.checked && box.name !== "progress") box.click();
       // These people go on using their links.
-      for (const box of tab.all("#sign-out input")) if (box.name.startsWith("link ")) box.click();
+      for (const choice of tab.all("#sign-out [value=keep]")) choice.click();
       tab.all("#sign-out .primary")[0]?.click();
       await tab.shows("#sign-out", "No one is signed in");
     }),

@@ -1,13 +1,12 @@
 """Which links and sessions of classes still work.
 
 A browser trades a *link* for its own *session*, so that it can sign out while the person's other devices stay. The link
-is then in that browser's history, so signing out can end it, too. The person's next link takes its place.
+is then in that browser's history, so the person can choose to end it, too. Their next link takes its place.
 """
 
 import secrets
 from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager
-from itertools import count
 from typing import TYPE_CHECKING
 
 from msgspec import structs
@@ -20,6 +19,9 @@ if TYPE_CHECKING:
 
 # How many ended keys a process keeps in memory. The store has all of them.
 _KNOWN_MAX = 10_000
+
+# How many links of a person can end, until a teacher replaces them. Each is stored, and passed over to find the next.
+ENDED_LINKS_MAX = 100
 
 
 def begin(access: Access) -> Access:
@@ -36,7 +38,7 @@ class Sessions:
         self._known_ended: dict[str, None] = {}
 
     def end(self, accesses: Iterable[Access]) -> None:
-        keys = [access.key for access in accesses]
+        keys = [access.key for access in accesses if access.link_number < ENDED_LINKS_MAX]
         with self._lock:
             self._store.end(keys)
             self._remember(keys)
@@ -55,10 +57,10 @@ class Sessions:
             raise Refused("signed_out" if access.session else "link_ended", "token")
 
     def links(self, first: Access) -> Iterator[Access]:
-        """Yield a person's links that work. We hand out the earliest of them."""
-        for number in count():
+        """Yield a person's links that work. We hand out the earliest of them. The last one always works."""
+        for number in range(ENDED_LINKS_MAX + 1):
             link = structs.replace(first, link_number=number)
-            if not self.refresh([link]):
+            if link.key not in self._known_ended and not self.refresh([link]):
                 yield link
 
     def _remember(self, keys: Iterable[str]) -> None:

@@ -84,6 +84,17 @@ def test_an_ended_link_has_a_successor_and_the_devices_that_it_signed_in_stay(ha
     assert len({link[-6:] for link in links}) == 1
 
 
+def test_one_person_can_only_store_so_many_ended_links(hall: Hall, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(sessions, "ENDED_LINKS_MAX", 2)
+    student = hall.join("Anna")
+    numbers = []
+    for _ in range(4):
+        link = hall.classes.access(hall.classes.link(hall.id, hall.state, "student", student.member))
+        numbers.append(link.link_number)
+        hall.classes.sign_out(hall.id, [link])
+    assert numbers == [0, 1, 2, 2]
+
+
 def test_a_stub_needs_a_part_of_the_signature_and_gives_no_access(hall: Hall) -> None:
     tokens = hall.classes.tokens
     session = sessions.begin(hall.teacher)
