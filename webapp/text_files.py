@@ -17,9 +17,13 @@ class NotUtf8(ValueError):
 def decode(content: bytes, first_line: int = 1) -> str:
     """Return the text of UTF-8, without a byte order mark. Raises NotUtf8."""
     try:
-        return content.decode("utf-8-sig")
+        text = content.decode("utf-8-sig")
     except UnicodeDecodeError as error:
         raise NotUtf8(first_line + error.object.count(b"\n", 0, error.start)) from None
+    # UTF-16 without a byte order mark can be valid UTF-8, but every other character is then a null.
+    if "\0" in text:
+        raise NotUtf8(first_line + text.count("\n", 0, text.index("\0")))
+    return text
 
 
 def decode_lines(lines: Iterable[bytes]) -> Iterator[str]:

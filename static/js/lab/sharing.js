@@ -26,9 +26,6 @@ export async function sourceIn(file) {
   if (file.size > 4 * SOURCE_MAX) throw tooLong;
   const source = (await readText(file)).replace(/\r\n?/g, "\n");
   if (source.length > SOURCE_MAX) throw tooLong;
-  // A file in UTF-16 without a byte order mark is valid UTF-8, but every other character is a null.
-  if (source.includes("\0")) throw new FileError(t("file.not_utf8", { name }));
-  if (!source.trim()) throw new FileError(t("exercise.file_empty", { name }));
   return source;
 }
 

@@ -60,9 +60,6 @@ export async function readWorkFile(file) {
 
 /** @param {string} text @param {string} name */
 function parseJson(text, name) {
-  if (!text.trim()) throw new FileError(t("progress.empty", { name }));
-  // A file in UTF-16 without a byte order mark is valid UTF-8, but every other character is a null.
-  if (text.includes("\0")) throw new FileError(t("file.not_utf8", { name }));
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -5,7 +5,7 @@ import { t } from "./words.js";
 export class FileError extends Error {}
 
 /**
- * Return the text of a file in UTF-8, without a byte order mark. Throw a FileError for any other file.
+ * Return the text of a file in UTF-8, without a byte order mark. Throw a FileError for an empty one, or any other.
  * @param {File} file
  */
 export async function readText(file) {
@@ -13,9 +13,18 @@ export async function readText(file) {
   const bytes = await file.arrayBuffer().catch(() => {
     throw new FileError(t("file.unreadable", { name }));
   });
+  const text = decode(bytes);
+  // UTF-16 without a byte order mark can be valid UTF-8, but every other character is then a null.
+  if (text === null || text.includes("\0")) throw new FileError(t("file.not_utf8", { name }));
+  if (!text.trim()) throw new FileError(t("file.empty", { name }));
+  return text;
+}
+
+/** @param {ArrayBuffer} bytes @returns {string | null} null: they aren't UTF-8 */
+function decode(bytes) {
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch {
-    throw new FileError(t("file.not_utf8", { name }));
+    return null;
   }
 }

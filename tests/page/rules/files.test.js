@@ -9,9 +9,18 @@ test("a byte order mark isn't a part of the text", async () => {
 });
 
 test("a file in another encoding is refused, with its name and the fix", async () => {
-  for (const bytes of [Buffer.from("Übung", "latin1"), Buffer.from("\ufeffcake", "utf16le")])
+  for (const bytes of [
+    Buffer.from("Übung", "latin1"),
+    Buffer.from("\ufeffcake", "utf16le"),
+    Buffer.from("cake", "utf16le"),
+  ])
     await assert.rejects(
       readText(new File([bytes], "lesson.html")),
       (error) => error instanceof FileError && /^lesson\.html .* Save it with the encoding UTF-8/.test(error.message),
     );
+});
+
+test("a file without any text is refused", async () => {
+  for (const text of ["", "\ufeff\r\n"])
+    await assert.rejects(readText(new File([text], "mine.py")), /mine\.py is empty/);
 });

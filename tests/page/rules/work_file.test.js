@@ -288,9 +288,8 @@ inBrowser("any other file is refused, with the reason", async () => {
     ...["incidents", "code", "tickets", "sandboxes"].map((kind) => fileOf({ a: NEW }, { [kind]: { 1: {} } })),
   ];
   for (const [reason, files] of [
-    [/is empty/, ["", "\r\n"]],
     [/cut off/, [fileWith({}).slice(0, -9), "print(1)"]],
-    [/UTF-8/, [Buffer.from(fileWith({}), "utf16le"), Buffer.from(fileOf({}, { x: "ü" }), "latin1")]],
+    [/UTF-8/, [Buffer.from(fileOf({}, { x: "ü" }), "latin1")]],
     [/newer version/, ['{"version": 3}']],
     [/doesn’t contain/, ["null", "[]", fileOf([])]],
     [/damaged at/, damaged],
