@@ -7,7 +7,8 @@
  * @import { SignIn } from "../lib/sign_ins.js"
  * @import { OwnLinks } from "../wire.js"
  */
-import { forgetProgress, forgetWork } from "../learner/stored_work.js";
+import { forgetWork } from "../learner/stored_work.js";
+import { deleteAllWork } from "../learner/work.js";
 import { ENDED, linksOf, updateNames } from "../lib/class_requests.js";
 import { personOf, signIns, signOut, syncCookies, tracesOf } from "../lib/sign_ins.js";
 import { clearStored, EXPECTED_ACCOUNT, writeStored } from "../lib/storage.js";
@@ -108,7 +109,7 @@ export class SignOut {
     for (const { id, role } of signIns().filter(this.isLeaving))
       if (role === "teacher") writeStored(SAVED_LINK + id, null);
     forgetWork(this.staying);
-    if (endsProgress) forgetProgress();
+    if (endsProgress) deleteAllWork();
     clearStored("quorumscope.", true);
     if (endsAccount) writeStored(EXPECTED_ACCOUNT, null);
     await signOut(this.isLeaving, { endsLink: this.endsLink, endsAccount, onDelay });

@@ -12,7 +12,7 @@
 
 import { ending } from "../lib/sign_ins.js";
 import { readList, readStored, writeStored } from "../lib/storage.js";
-import { deleteAllWork, WORK } from "./work.js";
+import { WORK } from "./work.js";
 
 /** Stores the hand-ins that the server hasn't answered. Each is JSON: its item, its proof, and its token's ending. */
 export const WAITING = "quorumscope.hand-ins";
@@ -100,6 +100,3 @@ export function forgetWork(staying) {
   for (const solution of theirs) keepSolution(solution);
   leaveLessonRooms();
 }
-
-/** Delete the progress in the course, the lab's code, and the list of sandboxes. */
-export const forgetProgress = deleteAllWork;

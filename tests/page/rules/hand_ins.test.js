@@ -12,6 +12,7 @@ import {
 } from "../../../static/js/learner/hand_in.js";
 import { Progress } from "../../../static/js/learner/progress.js";
 import * as work from "../../../static/js/learner/stored_work.js";
+import { deleteAllWork } from "../../../static/js/learner/work.js";
 import { assignment, isAssigned } from "../../../static/js/lib/assignment.js";
 import { useEngine } from "../../../static/js/lib/http.js";
 import { addSignIn, classesAs, ending, removeSignIns } from "../../../static/js/lib/sign_ins.js";
@@ -388,6 +389,6 @@ inBrowser("after a sign-out, only the work of students who stay is left", (brows
 inBrowser("deleting the progress leaves the settings", () => {
   for (const name of ["progress", "challenge.mail", "lab.vote", "rooms", "theme"])
     localStorage.setItem(`quorumscope.${name}`, "1");
-  work.forgetProgress();
+  deleteAllWork();
   assert.deepEqual(Object.keys(localStorage), ["quorumscope.theme"]);
 });
