@@ -139,5 +139,6 @@ NOTES: dict[str, tuple[str, ...]] = {
     "no_key": ("count", "first", "key"),
     "no_version": ("count", "first"),
     "pairs_as_keys": ("line",),
+    "no_success": ("count", "key"),
     "other_initial": ("key", "value"),
 }

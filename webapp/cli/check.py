@@ -199,7 +199,8 @@ def _print_text(history: History, judgment: verdicts.Judgment) -> None:
         witnesses = verdicts.witnesses_of(history, judgment.keys)
         rows_of = verdicts.row_maker(history)
         for key, key_verdict in judgment.keys.items():
-            if key_verdict.word != "ok":
+            # A note has named the keys on which nothing succeeded.
+            if key_verdict.word != "ok" and key_verdict.code != "no_answers":
                 rows = rows_of(witnesses.get(key, []))
                 table = [f"    {line}" for line in verdicts.aligned(rows)]
                 click.echo("\n".join(["", f"  {_reason(key_verdict)}", *table]))

@@ -9,18 +9,18 @@ from collections.abc import Sequence
 from itertools import permutations
 from typing import Literal, TypeAlias
 
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from engine.checks import History, HistoryError, Operation, Verdict
 from engine.checks.formats import read_histories
 from engine.checks.history import INITIAL, Kind, Note, WriteId, clipped, quoted
-from engine.checks.linearizability.monitor import linearization
+from engine.checks.linearizability.monitor import linearization, most_important
 from engine.checks.linearizability.search import BUDGET
 from engine.checks.verdict import Word
 from engine.model.changes import Fact
 from engine.model.operations import OPERATION_TYPES
 from webapp.histories.files import HEADER_BYTES, read_room_log
-from webapp.histories.verdicts import Coverage, Judgment, judge, witness_of
+from webapp.histories.verdicts import Coverage, Judgment, judgment_of, verdicts_of, witness_of
 from webapp.runs.run import WORK_MAX
 from webapp.store.log_file import is_log
 
@@ -136,13 +136,45 @@ def charts_of(text: str, initial: WriteId | None = None) -> tuple[list[HistoryCh
             histories.append(result)
         elif not problems:
             problems.append(Unreadable(line, "too_many", {"field": "", "max": HISTORIES_MAX}))
+    share = _share_of_budget(histories)
+    charts = [_chart(history, keys, share, initial) for history, keys in _verdicts(histories, share)]
+    return charts, problems[:HISTORIES_MAX]
+
+
+def _verdicts(histories: list[History], share: int) -> list[tuple[History, dict[str, Verdict]]]:
+    """Return each history with the verdicts on its keys.
+
+    Each key first gets ``share`` steps. Most need far fewer, so those that need more then share a second budget.
+    """
+    checked = [(history, verdicts_of(history, share)) for history in histories]
+    hard_parts = [_hard_part(history, keys) for history, keys in checked]
+    second_share = _share_of_budget(hard_parts)
+    if second_share < 2 * share:
+        return checked
+    return [
+        (history, keys | verdicts_of(part, second_share))
+        for (history, keys), part in zip(checked, hard_parts, strict=True)
+    ]
+
+
+def _hard_part(history: History, keys: dict[str, Verdict]) -> History:
+    """Keep the keys that ran out of steps, and that of the violation to show, whose proof may get shorter."""
+    hard = {key for key, verdict in keys.items() if verdict.code == "undecided"}
+    shown = most_important(keys, history.operations)
+    if shown.word == "violated":
+        hard.add(str(shown.facts["key"]))
+    return structs.replace(history, operations=[op for op in history.operations if op.key in hard])
+
+
+def _share_of_budget(histories: list[History]) -> int:
+    """Return how many steps each key gets."""
     key_count = sum(len({op.key for op in history.operations}) for history in histories)
-    return [_chart(history, BUDGET // max(1, key_count), initial) for history in histories], problems[:HISTORIES_MAX]
+    return BUDGET // max(1, key_count)
 
 
-def _chart(history: History, budget: int, initial: WriteId | None) -> HistoryChart:
-    """Check a history, and lay out its operations. A long one is cut down to those that explain the verdict."""
-    judgment = judge(history, budget)
+def _chart(history: History, keys: dict[str, Verdict], budget: int, initial: WriteId | None) -> HistoryChart:
+    """Lay out a history's operations. A long one is cut down to those that explain the verdicts on its ``keys``."""
+    judgment = judgment_of(history, keys, budget)
     verdict = judgment.verdict
     witness = _visible(witness_of(history, verdict), initial)
     order: list[Operation] = []

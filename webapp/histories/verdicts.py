@@ -36,25 +36,40 @@ class Judgment(Struct, frozen=True):
 
 def judge(history: History, budget: int = BUDGET) -> Judgment:
     """Check a history for linearizability. A key's search stops after ``budget`` steps."""
-    keys = verdicts_of(history, budget)
-    coverage = coverage_of(history)
+    return judgment_of(history, verdicts_of(history, budget), budget)
+
+
+def judgment_of(history: History, keys: dict[str, Verdict], budget: int) -> Judgment:
+    """Sum up the verdicts on a history's keys. ``budget`` limits the search for another initial value."""
     notes = list(history.notes)
     verdict = most_important(keys, history.operations)
+    untested = [key for key in _keys_without_success(history) if key not in keys or keys[key].word != "violated"]
     if verdict.word != "violated" and not has_success(history):
         verdict = NO_ANSWERS
-        keys = dict.fromkeys(keys, NO_ANSWERS)
+    elif untested:
+        # A partition can outlast a key of a Jepsen test, so the other keys still decide.
+        notes.append(Note("no_success", {"count": len(untested), "key": untested[0]}))
     if verdict.word == "violated":
         key = str(verdict.facts["key"])
         value = _other_initial([op for op in history.operations if op.key == key], budget // (10 * GUESSES_MAX))
         if value is not None:
             notes.append(Note("other_initial", {"key": key, "value": quoted(value)}))
-    return Judgment(verdict, keys, coverage, notes)
+    return Judgment(verdict, keys | dict.fromkeys(untested, NO_ANSWERS), coverage_of(history), notes)
 
 
 def has_success(history: History) -> bool:
     """Return True if an operation has ended with OK. Without one, even a dead database would keep every guarantee."""
-    answered = (op for op in history.operations if op.id != INITIAL and op.end_us is not None)
-    return any(op.kind not in ("refused", "maybe") for op in answered)
+    return any(map(_is_success, history.operations))
+
+
+def _is_success(op: Operation) -> bool:
+    return op.id != INITIAL and op.end_us is not None and op.kind not in ("refused", "maybe")
+
+
+def _keys_without_success(history: History) -> list[str]:
+    succeeded = {op.key for op in history.operations if _is_success(op)}
+    keys = dict.fromkeys(op.key for op in (*history.operations, *history.failed))
+    return [key for key in keys if key not in succeeded]
 
 
 def coverage_of(history: History) -> Coverage:

@@ -62,9 +62,11 @@ function warnings({ sheet }, { notes }) {
 
 /** Say how many operations were checked, and how many of them failed or got no answer. @param {ChartVerdict} verdict */
 function covered({ coverage: { operations, failed, unanswered } }) {
-  const sentences = [t("history.covered", {}, operations)];
-  if (failed) sentences.push(t("history.covered_failed", {}, failed));
-  if (unanswered) sentences.push(t("history.covered_unanswered", {}, unanswered));
+  const counted = (/** @type {string} */ code, /** @type {number} */ count) =>
+    t(code, { count: count.toLocaleString(document.documentElement.lang) }, count);
+  const sentences = [counted("history.covered", operations)];
+  if (failed) sentences.push(counted("history.covered_failed", failed));
+  if (unanswered) sentences.push(counted("history.covered_unanswered", unanswered));
   return sentences.join(" ");
 }
 

@@ -95,9 +95,11 @@ function openAnother(text, after_ms = 0) {
   void editor.load(text, { initial, number: 0, after_ms });
 }
 
-/** @param {File | undefined} file */
-function openFile(file) {
-  if (file) openAnother(readFile(file));
+/** @param {File[]} files */
+function openFiles(files) {
+  // The verdict on one of them would seem to be about all.
+  if (files.length > 1) editor.refuse(t("history.several_files"));
+  else if (files[0]) openAnother(readFile(files[0]));
 }
 
 async function copyLink() {
@@ -137,7 +139,7 @@ initialField.addEventListener(
   () => void editor.load(editor.text, { initial: initialField.value, after_ms: PAUSE_MS }),
 );
 picker.addEventListener("change", () => {
-  openFile(picker.files?.[0]);
+  openFiles([...(picker.files ?? [])]);
   picker.value = "";
 });
 document.addEventListener("paste", (event) => {
@@ -148,9 +150,9 @@ document.addEventListener("paste", (event) => {
 });
 document.addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
 document.addEventListener("drop", (event) => {
-  const file = event.dataTransfer?.files[0];
-  if (file) event.preventDefault();
-  openFile(file);
+  const files = [...(event.dataTransfer?.files ?? [])];
+  if (files.length) event.preventDefault();
+  openFiles(files);
 });
 document.addEventListener("keydown", (event) => {
   if (isField(event.target) || !(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== "z") return;

@@ -94,4 +94,9 @@ test("the reason for a refusal replaces the verdict", async () => {
   await page.gone("#answer [data-word], .chart-bar");
   await page.press("#undo");
   await page.shows("#answer", "No.");
+
+  const { document, Event, File } = page.window;
+  const files = ["A: |-Wx1-|", "A: |-Rx1-|"].map((text) => new File([text], "history.txt"));
+  document.dispatchEvent(Object.assign(new Event("drop"), { dataTransfer: { files } }));
+  await page.shows("#answer", "one file at a time");
 });

@@ -251,7 +251,12 @@ def test_a_folder_without_a_run_is_an_error(store: Path) -> None:
 
 @pytest.mark.parametrize(
     ("content", "line"),
-    [(events(b'"\xe9"'), 4), (events(prefix=LOGGER) + NOT_FOUND, 5), (events().decode().encode("utf-16"), 1)],
+    [
+        (events(b'"\xe9"'), 4),
+        (events(prefix=LOGGER) + NOT_FOUND, 5),
+        (events().decode().encode("utf-16"), 1),
+        (events().decode().encode("utf-16-le"), 1),
+    ],
 )
 def test_another_encoding_is_refused_with_its_line_and_the_fix(file: Path, content: bytes, line: int) -> None:
     file.write_bytes(content)
@@ -275,3 +280,16 @@ def test_a_history_in_which_nothing_succeeded_is_unknown(file: Path, text: str) 
     result = run(file)
     assert result.exit_code == 3
     assert "No operation has ended with OK" in result.stdout
+
+
+def test_a_key_on_which_nothing_succeeded_is_unknown_and_the_others_decide(file: Path) -> None:
+    endings = {"x": "ok", "y": "fail", "z": "info"}
+    lines = [
+        f'{{:process 0 :type :{event} :f :write :key "{key}" :value 1}}'
+        for key, end in endings.items()
+        for event in ("invoke", end)
+    ]
+    file.write_text("\n".join(lines))
+    answer = json.loads(run(file, "--json").stdout)
+    assert (answer["verdict"], answer["keys"]) == ("ok", {"x": "ok", "y": "unknown", "z": "unknown"})
+    assert answer["notes"][0].startswith("On 2 keys, no operation has ended with OK")

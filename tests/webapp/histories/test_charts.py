@@ -109,3 +109,13 @@ def test_the_budget_also_limits_a_search_with_thousands_of_pending_operations() 
     history = [Operation(f"w{n}", "A", "write", "x", 1, 0, 5) for n in range(8)]
     history += [Operation(f"r{n}", "B", "read", "x", 2, 0, 9) for n in range(2_000)]
     assert search(history, 20_000).code == "undecided"
+
+
+def test_a_hard_key_gets_the_steps_that_easy_ones_leave(monkeypatch: pytest.MonkeyPatch) -> None:
+    hard = [Operation(f"w{n}", f"W{n}", "write", "x", n % 3, 0, 5) for n in range(6)]
+    hard += [Operation(f"r{n}", f"R{n}", "read", "x", n, 0, 9) for n in range(3)]
+    easy = [Operation(f"e{n}", "E", "write", f"k{n}", 1, 10 + 2 * n, 11 + 2 * n) for n in range(199)]
+    assert search(hard, 100).code == "undecided"
+    monkeypatch.setattr("webapp.histories.charts.BUDGET", 100 * 200)
+    (chart,), _ = charts_of(to_json("it", hard + easy).decode())
+    assert chart.verdict.word == "ok"
