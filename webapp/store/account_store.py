@@ -105,6 +105,7 @@ class AccountStore:
             connection.execute(delete(account_classes).where(account_classes.c.account == account_id))
             connection.execute(delete(invitations).where(invitations.c.account == account_id))
             connection.execute(delete(accounts).where(accounts.c.id == account_id))
+        self._database.erase_deleted()
 
     def invite(self, digest: str, expires_ms: int, account_id: str | None = None) -> None:
         """Store an invitation for a new account, or a link to reset the password of an existing one."""

@@ -17,6 +17,7 @@ from webapp.app import create_app
 from webapp.classroom.registry import Classes
 from webapp.server import disk
 from webapp.settings import ServerSettings
+from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.backup import write_backup
 from webapp.store.database import Database
 from webapp.store.log_store import StoreFailed
@@ -125,6 +126,13 @@ def test_what_is_deleted_during_a_backup_leaves_the_files_once_that_ends(site, i
         assert TITLE.encode() in b"".join(lines)
         assert files_have(site, TITLE) == is_killed
     site.disk.erase_if_due()
+    assert not files_have(site, TITLE)
+
+
+def test_a_deleted_account_leaves_the_files_immediately(site):
+    accounts = AccountStore(site.store.database)
+    accounts.add_account(AccountRow("1", TITLE, "hash", created_ms=5), "ada")
+    accounts.delete_account("1")
     assert not files_have(site, TITLE)
 
 
