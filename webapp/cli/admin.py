@@ -504,6 +504,8 @@ def _room_facts(info: RoomInfo) -> Facts:
 
 _DATED_BACKUP = "quorumscope-%Y-%m-%d-%H%M%S.gz"
 _DATED_BACKUPS = "quorumscope-????-??-??-??????.gz"
+# The start of a backup's name until it's complete.
+_UNFINISHED = ".unfinished-quorumscope-backup-"
 
 
 @click.command()
@@ -590,7 +592,8 @@ def _write(lines: Iterable[bytes], path: Path, force: bool) -> int:
     """
     if os.path.lexists(path) and not force:
         raise FileExistsError
-    handle, name = tempfile.mkstemp(prefix=f".{path.name}.", dir=path.parent)
+    handle, name = tempfile.mkstemp(prefix=_UNFINISHED, dir=path.parent)
+    began_s = os.fstat(handle).st_mtime
     try:
         with os.fdopen(handle, "wb") as out:
             _protect(handle)
@@ -600,9 +603,31 @@ def _write(lines: Iterable[bytes], path: Path, force: bool) -> int:
         if not force:
             # Claim the name. Another program may have created the file while the backup was running.
             path.touch(0o600, exist_ok=False)
-        return Path(name).replace(path).stat().st_size
+        Path(name).replace(path)
     finally:
         Path(name).unlink(missing_ok=True)
+    _sync_names(path.parent)
+    _delete_abandoned(path.parent, began_s)
+    return path.stat().st_size
+
+
+def _sync_names(folder: Path) -> None:
+    """Wait until the names in a folder would survive a power failure. Windows can't open a folder."""
+    with suppress(OSError):
+        descriptor = os.open(folder, os.O_RDONLY)
+        try:
+            os.fsync(descriptor)
+        finally:
+            os.close(descriptor)
+
+
+def _delete_abandoned(folder: Path, since_s: float) -> None:
+    """Delete the unfinished backups that haven't grown since then. They were killed, and would keep data forever."""
+    for file in folder.glob(f"{_UNFINISHED}*"):
+        # It may be another user's.
+        with suppress(OSError):
+            if file.stat().st_mtime < since_s:
+                file.unlink()
 
 
 def _protect(handle: int) -> None:

@@ -4,6 +4,7 @@ import gzip
 import io
 import os
 import subprocess
+import sys
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -17,6 +18,7 @@ from engine.model.commands import Crash, Gossip, Restart, Write
 from tests.support.server import CONSOLE
 from tests.support.services import Postgres
 from tests.support.store import NUMBERS, class_entry
+from webapp import system
 from webapp.cli import main
 from webapp.cli.admin import unpack
 from webapp.runs.replay import replay
@@ -257,6 +259,28 @@ def test_old_backups_are_only_deleted_once_there_is_a_new_one(whole: bytes, tmp_
     assert names_after_backup(3, exit_code=0) & {*old, *own} == {*old[2:], *own}
     (newest,) = names_after_backup(1, exit_code=0) - {*own}
     assert lines_of(gzip.decompress((folder / newest).read_bytes()))[1:] == lines_of(whole)[1:]
+
+
+def test_a_backup_deletes_what_a_killed_one_has_left(whole: bytes, tmp_path: Path, monkeypatch) -> None:
+    place, folder = Place(tmp_path / "site", None), tmp_path / "backups"
+    CliRunner().invoke(main, ["restore", "-"], input=gzip.compress(whole), env=place.environment)
+
+    def back_up() -> list[Path]:
+        CliRunner().invoke(main, ["backup", "--keep", "9", str(folder)], env=place.environment)
+        return list(folder.iterdir())
+
+    with monkeypatch.context() as killing:
+        killing.setattr(system, "sync_file", sys.exit)
+        killing.setattr(Path, "unlink", lambda *_, **__: None)
+        [killed] = back_up()
+    os.utime(killed, (0, 0))
+    # Another backup is still writing to this one.
+    growing = killed.with_name(f"{killed.name}2")
+    growing.touch()
+    os.utime(growing, (2**32, 2**32))
+
+    files = back_up()
+    assert (len(files), killed in files, growing in files) == (2, False, True)
 
 
 @pytest.mark.release("server")
