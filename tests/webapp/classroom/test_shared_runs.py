@@ -17,7 +17,7 @@ from tests.support.shown_runs import unpacked
 
 pytestmark = pytest.mark.server
 
-STAND_IN = re.compile(r"anon_\w+")
+STAND_IN = re.compile(r"\w*anon_\w+")
 PRIVATE = ("Zelda", "zelda", "Quux", "S4711", '"actor":"m1"')
 
 

@@ -18,11 +18,13 @@ def without_names(
     people: People, row: RoomRow, entries: Sequence[Entry], yield_control: Callable[[], None]
 ) -> list[Entry]:
     """Return a log of the same run, with a stand-in for each text in which a student has typed any name or ID."""
-    typed: dict[str, None] = {}
+    # Each text's seed is where it first appears. That's new, even if the log began with a run that has stand-ins.
+    typed: dict[str, str] = {}
     for entry in entries:
         yield_control()
         if entry.actor in people.members:
-            typed.update((text, None) for _, text in typed_in(entry))
+            for place, (_, text) in enumerate(typed_in(entry)):
+                typed.setdefault(text, f"{entry.seq}/{place}")
     if not typed:
         return list(entries)
 
@@ -33,7 +35,7 @@ def without_names(
         for name in (*member.former_names, member.name)
         for word in spellings(name, member.student_id)
     }
-    seeds = {text: str(place) for place, text in enumerate(typed) if private_words & words_in(text)}
+    seeds = {text: seed for text, seed in typed.items() if private_words & words_in(text)}
     stand_ins = StandIns(row, entries, lambda typed: seeds.get(typed.text), yield_control)
     changed = []
     for entry in entries:

@@ -1,12 +1,10 @@
 """Replace keys and values in a room's log with *stand-ins*, such as ``anon_3f9a1c04``, so that its run stays the same.
 
-Each text gets its own stand-in, in everyone's commands. A key's spelling also decides where it's stored, so its
-stand-in is searched for: it lies between the same two tokens of the ring, and if the nodes compare Merkle trees, it
-shares the same branches with the other keys. It keeps no more of the key's hashes, because they'd give a name away.
+Each text gets its own stand-in, in everyone's commands. A key's spelling decides where it's stored (``key_layout``),
+and a value's can decide a tie (``value_order``), so their stand-ins are chosen to fit.
 """
 
 import re
-from bisect import bisect_left
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from hashlib import sha256
@@ -14,24 +12,19 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 
 from msgspec import json, structs, to_builtins
 
-from engine.cluster.placement import HashRing, token_of
 from engine.cluster.traffic import SPARE_VALUES, VALUES
 from engine.cluster.workload import ITEMS
 from engine.console.offers import EXAMPLES
 from engine.console.shapes import KEYWORDS, is_plain
 from engine.model.commands import LINE_LENGTH_MAX
 from engine.model.outcomes import Refused
-from engine.model.settings import Settings
-from engine.protocols.quorum.merkle import LEVELS, leaf
+from webapp.classroom.people.key_layout import KeyLayout
+from webapp.classroom.people.value_order import may_have_ties, prefixes_in_order
 from webapp.runs.scenarios import setup_of
 from webapp.store.log_store import Entry, RoomRow
 
 KEY_MAX = 32
 VALUE_MAX = 64
-
-# A key usually takes a hundred tries. Only hundreds of keys in a Merkle tree on a large ring need more than this.
-TRIES_MAX = 1_000_000
-_TRIES_AT_ONCE = 1_000
 
 Kind: TypeAlias = Literal["key", "value"]
 
@@ -43,8 +36,9 @@ _PIECE = re.compile(r"'(?P<string>(?:[^']|'')*+)'|\b(?:timestamp|ttl|sleep)\s+\d
 # Such as the first row, which is Ada's.
 _CONSOLE_STRINGS = {string for line in EXAMPLES for string in re.findall(r"'(.*?)'", line)}
 
-_USUAL_VNODES = Settings(n=1, w=1, r=1).vnodes
 _WORKLOAD_KEY = re.compile(r"k\d{1,3}")
+
+_STEM = re.compile(r"anon_[0-9a-f]{8}")
 
 
 class Typed(NamedTuple):
@@ -92,13 +86,29 @@ class StandIns:
 
         scenario = _scenario_fields(row)
         scenario_text = json.encode(scenario).decode()
-        layout = _Layout(scenario, entries, {typed.text for typed in texts if typed.kind == "key"}, yield_control)
-        for typed, seed in seeds.items():
-            if _is_provided(typed.text, scenario_text):
+        stems = {
+            typed.text: f"anon_{sha256(seed.encode()).hexdigest()[:8]}"
+            for typed, seed in seeds.items()
+            if not _is_provided(typed.text, scenario_text)
+        }
+        commands = [step["command"] for step in scenario.get("script", ())]
+        commands += [json.decode(entry.command) for entry in entries]
+        keys = {typed.text for typed in texts if typed.kind == "key"}
+        layout = KeyLayout(scenario, commands, keys, yield_control)
+        values = _values_in(commands) if may_have_ties(scenario, commands, entries) else set()
+        prefixes = prefixes_in_order(values, stems, yield_control)
+
+        # After an interrupted erasure, a stand-in may already be in a part of the log.
+        staying = (typed for typed in texts if typed.text not in stems)
+        earlier = {(typed.kind, match[0]): typed.text for typed in staying if (match := _STEM.search(typed.text))}
+        for typed in seeds:
+            if typed.text not in stems:
                 continue
-            stem = f"anon_{sha256(seed.encode()).hexdigest()[:8]}"
-            if typed.kind == "key":
-                self._by_typed[typed] = layout.key_like(typed.text, stem)
+            stem = prefixes.get(typed.text, "") + stems[typed.text]
+            if stand_in := earlier.get((typed.kind, stems[typed.text])):
+                self._by_typed[typed] = stand_in
+            elif typed.kind == "key":
+                self._by_typed[typed] = layout.replace(typed.text, stem)
             else:
                 # A workload puts the number of each write in place of this sign.
                 self._by_typed[typed] = f"{stem}#" if "#" in typed.text else stem
@@ -144,68 +154,16 @@ class StandIns:
             return stand_in
         # The console has refused this string. It refuses an ellipsis, too, so the replay writes nothing either.
         was_refused = len(text) > VALUE_MAX or not is_plain(piece[0])
-        return f"'{stand_in}…'" if was_refused else f"'{stand_in}'"
+        content = stand_in.replace("'", "''")
+        return f"'{content}…'" if was_refused else f"'{content}'"
 
 
-class _Layout:
-    """What a key's spelling decides in a log's run: its place on each ring, and in the Merkle trees."""
-
-    def __init__(
-        self, scenario: dict[str, Any], entries: Sequence[Entry], keys: set[str], yield_control: Callable[[], None]
-    ) -> None:
-        self._yield_control = yield_control
-        nodes = scenario.get("nodes", 0)
-        workload_keys = 0
-        vnodes = {scenario.get("settings", {}).get("vnodes") or _USUAL_VNODES}
-        has_trees = False
-        script = [step["command"] for step in scenario.get("script", ())]
-        for command in (scenario, *script, *(json.decode(entry.command) for entry in entries)):
-            nodes += command.get("type") == "add_node"
-            workload_keys = max(workload_keys, command.get("keys") or 0)
-            # The scenario and a comparison have their settings in a field.
-            settings = command.get("settings") or command
-            if settings.get("vnodes"):
-                vnodes.add(settings["vnodes"])
-            has_trees |= settings.get("gossip_digest") == "merkle"
-
-        # Any ring of the run has a part of these tokens. Only a node's single token isn't one of its many.
-        members = tuple(f"n{number + 1}" for number in range(nodes))
-        rings = (HashRing(members, count) for count in {max(vnodes)} | (vnodes & {1}))
-        self._tokens = sorted(token for ring in rings for token in ring.tokens)
-
-        generated = {"x", *(f"k{number + 1}" for number in range(workload_keys))}
-        scripted = {command["key"] for command in script if "key" in command}
-        self._keys_in_trees = keys | generated | scripted if has_trees else set()
-
-    def key_like(self, key: str, stem: str) -> str:
-        """Return the first key with this stem that the run can't tell from ``key``, or else the best one found."""
-        arc = self._arc(key)
-        # After an interruption, the stand-in may already be in the log.
-        others = [other for other in self._keys_in_trees if other != key and not other.startswith(stem)]
-        levels = _levels_apart(key, others)
-        branch = leaf(key, levels=levels)
-        best = stem
-        for number in range(TRIES_MAX):
-            if number % _TRIES_AT_ONCE == 0:
-                self._yield_control()
-            candidate = f"{stem}{number:x}"
-            if self._arc(candidate) == arc:
-                best = candidate
-                if leaf(candidate, levels=levels) == branch:
-                    break
-        return best
-
-    def _arc(self, key: str) -> int:
-        place = bisect_left(self._tokens, token_of(key))
-        return 0 if place == len(self._tokens) else place
-
-
-def _levels_apart(key: str, others: list[str]) -> int:
-    """Return how many levels of a Merkle tree it takes to set a key apart from the others, or else all of them."""
-    for levels in range(LEVELS):
-        if leaf(key, levels=levels) not in (leaf(other, levels=levels) for other in others):
-            return levels
-    return LEVELS
+def _values_in(commands: list[dict[str, Any]]) -> set[str]:
+    """Return the texts that these commands may write."""
+    values = {command["value"] for command in commands if isinstance(command.get("value"), str)}
+    lines = (command["text"] for command in commands if command.get("type") == "line")
+    strings = (piece["string"] for line in lines for piece in _PIECE.finditer(line))
+    return values | {string.replace("''", "'") for string in strings if string}
 
 
 def _scenario_fields(row: RoomRow) -> dict[str, Any]:
