@@ -387,6 +387,8 @@ def authorize() -> AnyResponse:
 def callback() -> AnyResponse:
     issuer, subject, name = current_app.extensions["provider"].identify()
     account = accounts().sign_in_with_provider(issuer, subject, name, str(session.get(_INVITATION, "")))
+    # The account may be new, and a GET request doesn't wait for the disk otherwise.
+    site().disk.wait()
     return _sign_in_and_continue(account, local(session.get(_THEN)))
 
 

@@ -219,6 +219,8 @@ def register() -> str:
         store.refund(invitation_id)
         raise
     emit(_log, "platform_registered", issuer=platform.issuer, client_id=platform.client_id)
+    # This page is a receipt, and a GET request doesn't wait for the disk otherwise.
+    site().disk.wait()
     return _page("registered")
 
 
