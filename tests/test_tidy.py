@@ -109,7 +109,9 @@ def test_only_the_playhead_reads_the_clock_and_scripts_have_no_randomness() -> N
     for script in SCRIPTS:
         text = script.read_text()
         assert "Math.random" not in text, script
-        assert script.name == "playhead.js" or not re.search(r"Date\.now|performance\.now", text), script
+        assert script.name == "playhead.js" or "performance.now" not in text, script
+        assert script.name == "date.js" or "Date.now" not in text, script
+        assert _folder_of(script).partition("/")[0] not in ("model", "draw") or "lib/date.js" not in text, script
 
 
 def test_only_one_module_uses_socket_io_and_drawings_do_not_use_the_connection() -> None:

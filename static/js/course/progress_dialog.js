@@ -16,7 +16,7 @@ import { joinSentences, listed, t } from "../lib/words.js";
 const FILE = "quorumscope-progress.json";
 /** More than a browser's storage holds. Without a server, the file also has all rooms. */
 const BYTES_MAX = engine ? 200_000_000 : 20_000_000;
-const backup = () => import("../local/backup.js");
+const backup = () => import("./stored_rooms.js");
 
 /** @param {() => void} onChange */
 export function startProgressDialog(onChange) {

@@ -2,6 +2,7 @@
  * Ask the browser to keep this site's storage. Otherwise, it may delete it when the disk is full, and Safari does after
  * seven days of use without a visit. Firefox passes the question on to its user, and the others decide without asking.
  */
+import { date_ms } from "../lib/date.js";
 import { platformFrame, readStored, writeStored } from "../lib/storage.js";
 
 /** Stores when the browser was last asked. */
@@ -11,10 +12,10 @@ const BREAK_MS = 7 * 24 * 3600 * 1000;
 
 /** Ask, unless that has happened lately. The moment for it is when a learner has just solved something. */
 export function askToKeepStorage() {
-  const isInBreak = Date.now() - Number(readStored(ASKED)) < BREAK_MS;
+  const isInBreak = date_ms() - Number(readStored(ASKED)) < BREAK_MS;
   // In a learning platform, the question would seem to be the platform's.
   if (isInBreak || platformFrame || !globalThis.navigator?.storage?.persist) return;
-  writeStored(ASKED, String(Date.now()));
+  writeStored(ASKED, String(date_ms()));
   void keepStorage();
 }
 

@@ -1,6 +1,6 @@
 /**
  * The records that a learner's work consists of. Each `parse` function returns a record in today's form, or undefined
- * if it's damaged. The storage and the progress file go through the same ones. Pure.
+ * if it's damaged. The storage and the progress file go through the same ones.
  *
  * `saved_ms` is when a record last changed. Version 4.0 didn't store that, so its records have 0 or less.
  *
@@ -33,6 +33,7 @@
  *
  * @typedef {{ title: string, opened_ms: number }} ListedSandbox
  */
+import { date_ms } from "../lib/date.js";
 
 /** More than real progress can have. */
 const ENTRIES_MAX = 200;
@@ -41,7 +42,7 @@ export const ID = /^[a-z0-9][a-z0-9-]{0,63}$/;
 const ROOM = /^[\w-]{1,64}$/;
 
 /** Return the time for a change. It's later than the last one, even if that came from a faster clock. */
-export const timeAfter = (last_ms = 0) => Math.max(Date.now(), last_ms + 1);
+export const timeAfter = (last_ms = 0) => Math.max(date_ms(), last_ms + 1);
 
 /** @param {any} record @returns {LessonProgress | undefined} */
 export function parseLesson(record) {

@@ -30,9 +30,6 @@ const SMOOTHING = 0.1;
 /** The longest animation of a single step. */
 const STEP_MS = 400;
 
-/** Return the date in ms since 1970. It's only for labels: nothing in a run may depend on it. */
-export const date_ms = () => Date.now();
-
 export class Playhead {
   /** @param {() => number} clock returns wall-clock time in ms */
   constructor(clock = () => performance.now()) {

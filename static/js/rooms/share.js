@@ -5,13 +5,14 @@
  * @import { App } from "../app.js"
  * @import { Shared } from "../wire.js"
  */
+
+import { date_ms } from "../lib/date.js";
 import { byId, download, setText, toast } from "../lib/dom.js";
 import { engine, fetchFrom } from "../lib/http.js";
 import { checkNetwork, copy, sharedUrlOf, warnBelow } from "../lib/links.js";
 import { recordingUrl } from "../lib/recording_url.js";
 import { keptUntil } from "../lib/retention.js";
 import { milliseconds, t } from "../lib/words.js";
-import { date_ms } from "../model/playhead.js";
 import { FIRST_KEY } from "../model/scene.js";
 import { ImageDownloads } from "./image_downloads.js";
 

@@ -1,10 +1,10 @@
 /** The sandbox page. */
 import { readBoot } from "../lib/boot.js";
+import { date_ms } from "../lib/date.js";
 import { hasModifier } from "../lib/dom.js";
 import { isBusy } from "../lib/keyboard.js";
 import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
 import { currentPath, urlOf } from "../lib/urls.js";
-import { date_ms } from "../model/playhead.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 import { Scenarios } from "../rooms/settings/scenarios.js";

@@ -89,7 +89,7 @@ def content(response: TestResponse) -> object:
     with response:
         data = gzip.decompress(response.data) if response.content_encoding else response.data
     if response.is_json:
-        return json.loads(data) | {"now_ms": 0, "next_token": ""}
+        return json.loads(data) | {"now_ms": 0, "next_token": "", "own_projector": ""}
     if response.mimetype == "text/csv":
         return data
     with ZipFile(io.BytesIO(data)) as archive:

@@ -6,6 +6,7 @@ it's a word in the history's name: ok or violated.
 
 It fails if a file can't be read, if a verdict isn't the expected one, or if nothing has an expected verdict. Other
 checkers call a file without operations linearizable. Here, the right answer for it is the error that says so.
+If all of its operations have failed, the right answer is unknown.
 """
 
 import argparse
@@ -20,6 +21,7 @@ from pathlib import Path
 from engine.checks import HistoryError
 from engine.checks.formats import read_histories
 from webapp.histories.verdicts import error_sentence, judge
+from webapp.text_files import decode_lines
 
 KNOWN = "known.json"
 
@@ -41,7 +43,7 @@ def check(folder: Path) -> bool:
     for name, content in files_in(folder):
         expected_of_file = {True: "ok", False: "violated", None: None}[known.pop(name, None)]
         began_s = time.process_time()
-        for line, history in read_histories(content.splitlines(keepends=True), name):
+        for line, history in read_histories(decode_lines(content.splitlines(keepends=True)), name):
             if isinstance(history, HistoryError):
                 is_right = (history.code, expected_of_file) == ("no_operations", "ok")
                 print(f"{' ' if is_right else '!'} {error_sentence(name, line, history)}")
@@ -53,6 +55,8 @@ def check(folder: Path) -> bool:
             times = f"read in {read_s - began_s:.2f} s, checked in {time.process_time() - read_s:.2f} s"
             in_name = re.search(r"\b(ok|violated)\b", str(history.id))
             expected = expected_of_file or (in_name[0] if in_name else None)
+            if expected == "ok" and b":fail" in content and not re.search(rb":(ok|info)\b", content):
+                expected = "unknown"
             is_wrong = expected not in (word, None)
             right, wrong, unrated = right + (word == expected), wrong + is_wrong, unrated + (expected is None)
             keys = (

@@ -13,10 +13,12 @@ import pytest
 import websocket
 
 from engine import ENGINE_VERSION
+from tests.support.classroom import new_class
 from tests.support.clients import Client, Raw
 from tests.support.http_client import fetch
 from tests.support.jobs import is_there, wait_until, workers_of
 from tests.support.server import ANSWER_WITHIN_S, Server
+from tools.programs import needs_linux
 from webapp.runs.replay import pack
 from webapp.server.jobs.pool import JOB_S_MAX
 from webapp.store.log_store import Entry, RoomRow
@@ -43,16 +45,19 @@ def metric(server: Server, name: str) -> float:
 
 
 @pytest.mark.slow
+@needs_linux
 def test_a_connection_has_no_large_buffer(server: Server) -> None:
     count = 400
     process = psutil.Process(server.pid)
     assert fetch(server, "healthz").status == 200
-    # A buffer only becomes resident once a client fills it.
-    before = process.memory_info().vms
+    # The first wait for the disk starts threads, whose stacks would count.
+    new_class(server)
+    # A buffer only becomes resident once a client fills it, so count all memory that's writable.
+    before = process.memory_info().data
     with ExitStack() as connections:
         for _ in range(count):
             assert connections.enter_context(begin(server, "GET /healthz")).recv(1)
-        assert (process.memory_info().vms - before) / count < 64_000
+        assert (process.memory_info().data - before) / count < 64_000
 
 
 @pytest.mark.slow

@@ -5,7 +5,7 @@
  * @typedef {{ row: { id: string, root?: string | null }, entries: unknown[] }} SavedRoom Python checks the rest
  */
 import { damaged, importWork } from "../learner/work_file.js";
-import { resultOf, transaction } from "./database.js";
+import { resultOf, transaction } from "../local/database.js";
 
 const ID = /^[\w-]{1,32}$/;
 /** A room's ID has 12 characters. That of a copy continues with a dash and its number. */
