@@ -41,7 +41,7 @@ def test_a_teacher_learns_what_is_wrong_in_moodle_and_fixes_it(open_page: Open, 
             line = page.locator("#gradebook")
             expect(line).to_contain_text("different for Dev Test. Points for “Quorums” count more than once")
             press(page, "Details…")
-            expect(dialog(page)).to_contain_text("Not a student in the Moodle course")
+            expect(dialog(page)).to_contain_text("Not a student in the course")
             expect(dialog(page).get_by_role("listitem")).to_contain_text(["(copy)", "Dev Test · Quorums", "Eve Test"])
 
             moodle.delete(copy)
@@ -50,6 +50,15 @@ def test_a_teacher_learns_what_is_wrong_in_moodle_and_fixes_it(open_page: Open, 
             expect(line).to_contain_text("All grades so far have arrived")
             expect(line).to_contain_text("Last checked")
             assert moodle.grade(activity, moodle.dev) == 0
+
+            assert activity.column
+            activity.column.grades[moodle.fay.id].points = 3
+            press(page, "Check now")
+            expect(dialog(page)).to_contain_text("Changed in Moodle")
+            press(page, "Replace grade…")
+            press(page, "Replace grade")
+            expect(line).to_contain_text("All grades so far have arrived")
+            assert moodle.grade(activity, moodle.fay) == 0
 
             moodle.drops_authorization = True
             press(page, "Check now")

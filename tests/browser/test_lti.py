@@ -94,7 +94,7 @@ def test_a_teacher_connects_and_a_student_signs_in_from_a_frame(tool: Server, pl
     school = School(tool, platform)
     teacher = open_grid(open_page, school.known)
     teacher.get_by_role("button", name="Due").click()
-    name, _, parameter = teacher.get_by_label("Custom parameter for Moodle").input_value().partition("=")
+    name, _, parameter = teacher.get_by_label("Custom parameter").input_value().partition("=")
     assert name == "chapter"
     activity = {"link": tool.address, "custom": parameter}
     teacher = open_from_unknown_site(teacher, school.page("teacher", role="instructor", **activity))
@@ -104,7 +104,7 @@ def test_a_teacher_connects_and_a_student_signs_in_from_a_frame(tool: Server, pl
     press(teacher, "Use this class")
     with teacher.context.expect_page() as results:
         teacher.get_by_role("link", name="Open the results in a new tab").click()
-    expect(results.value.locator(".door")).to_contain_text("Students come from Moodle")
+    expect(results.value.locator(".door")).to_contain_text("Students come from your learning platform")
 
     course_page = school.page("u1", name="Ada Lovelace", id="S-1815", **activity)
     page = open_page(course_page, ready=bool)
@@ -168,7 +168,7 @@ def test_a_teacher_disconnects_the_wrong_course(tool: Server, platform: str, ope
     school.connect(course="Mine")
     stranger = school.launch("u1", name="Mallory", course="Mine").token()
     page = open_grid(open_page, school.known)
-    for label in ("Class settings…", "Disconnect Moodle…", "Disconnect Moodle"):
+    for label in ("Class settings…", "Disconnect course…", "Disconnect course"):
         press(page, label)
     expect(page.locator("#join-code")).to_be_visible()
     assert [school.known.call("GET", "me", token=token).status for token in (by_code, stranger)] == [200, 403]

@@ -107,8 +107,8 @@ class Campus:
 
 
 @contextmanager
-def open_campus() -> Iterator[Campus]:
-    with TemporaryDirectory() as folder, Moodle() as moodle:
+def open_campus(platform: type[Moodle] = Moodle) -> Iterator[Campus]:
+    with TemporaryDirectory() as folder, platform() as moodle:
         campus = Campus(Path(folder), moodle)
         try:
             yield campus

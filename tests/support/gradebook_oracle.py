@@ -1,6 +1,6 @@
-"""Judge a teacher's report by what's really in the test Moodle's gradebook, and in the class's CSV.
+"""Judge a teacher's report by what's really in the test platform's gradebook, and in the class's CSV.
 
-It must name each difference, and nothing else. A cell may only differ if something in Moodle keeps us from writing it.
+It must name each difference, and nothing else. A cell may only differ if something there keeps us from writing it.
 A student only gets a grade in the columns that they can open. Without any, they get no 0, and keep their points.
 """
 
@@ -16,7 +16,7 @@ from tests.support.moodle.model import READ_MEMBERS, Activity, Column, Course, G
 
 CHAPTERS = ("replication", "c1")
 # The warnings about a whole column, each with the reason that it gives for the cells.
-CAUSES = {"recalculated": "overridden", "all_overridden": "overridden", "all_locked": "locked"}
+CAUSES = {"recalculated": "overridden", "all_closed": "closed", "all_locked": "locked"}
 
 
 def chapter_of(activity: Activity) -> str:
@@ -37,6 +37,7 @@ class KnownClass:
         handed_in: The students who have handed in anything, and in which chapter.
         opened: The activities that someone has opened. That's the only way to learn a manual activity's chapter.
         leftovers: The grades that someone else has written, such as an earlier class.
+        wiped: The cells whose grades the platform has deleted, by their column and their user's ID.
         earned_in: By student and chapter, the activities that they could open when they first handed in.
     """
 
@@ -47,6 +48,7 @@ class KnownClass:
     handed_in: set[tuple[User, str]] = field(default_factory=set)
     opened: set[Activity] = field(default_factory=set)
     leftovers: list[Grade] = field(default_factory=list)
+    wiped: set[tuple[Column, str]] = field(default_factory=set)
     earned_in: dict[tuple[User, str], list[Activity]] = field(default_factory=dict)
 
     @classmethod
@@ -131,14 +133,23 @@ def _earned(known: KnownClass) -> Iterator[Earned]:
             yield Earned(student, row[0], chapter, points, maximum, visible, has_chapter=chapter in own)
 
 
-def _obstacles(known: KnownClass, column: Column, earned: Earned, wanted: int | None) -> set[str]:
+def _obstacles(known: KnownClass, column: Column, earned: Earned) -> set[str]:
     """Return the true reasons why a cell can't be right."""
-    if earned.student.id not in column.course.roles:
-        return {"not_enrolled" if READ_MEMBERS in column.tool.scopes else "refused"}
     grade = column.grades.get(earned.student.id, Grade())
-    # With nothing to put there, we don't erase what someone else has written.
-    is_left = wanted is None and any(grade is leftover for leftover in known.leftovers)
-    reasons = {"locked": grade.is_locked, "overridden": grade.is_overridden or is_left or column.is_scale}
+    is_gone = earned.student.id not in column.course.roles
+    has_members = READ_MEMBERS in column.tool.scopes
+    is_left = any(grade is leftover for leftover in known.leftovers)
+    is_wiped = (column, earned.student.id) in known.wiped and grade.points is None
+    is_unlisted = has_members and not _is_listed(column.course, earned.student)
+    reasons = {
+        "not_enrolled": is_unlisted and (is_gone or not column.is_published),
+        "refused": not has_members and (is_gone or not column.is_published),
+        "closed": has_members and not column.is_published,
+        "locked": grade.is_locked,
+        "overridden": grade.is_overridden or is_left or column.is_scale,
+        # Without an answer, we don't learn which step of a scale a score has become.
+        "changed": grade.is_overridden or is_left or is_wiped or column.is_scale,
+    }
     return {reason for reason, applies in reasons.items() if applies}
 
 
@@ -173,19 +184,31 @@ def _warnings(
             yield "no_known_column" if None in columns else "no_column", chapter, [], True
         listed = [user for user in known.campus.moodle.users.values() if _is_listed(course, user)]
         in_two = {user for user in listed if len(known.admitting(course, chapter, user)) > 1}
-        has_two = any(sum(bool(column.points(user)) for column in own) > 1 for user in known.students)
-        if len(own) > 1 and (in_two or has_two or not listed):
+        has_two = any(
+            sum(bool(column.points(user)) and _seen(column, user) for column in own) > 1 for user in known.students
+        )
+        # We can't take back the points in another group's column while that's unpublished.
+        is_stuck = any(not column.is_published and any(map(column.points, known.students)) for column in own)
+        if len(own) > 1 and (in_two or has_two or is_stuck or not listed):
             yield "two_columns", chapter, own, has_two or not in_two.isdisjoint(known.students)
-        if mixed := [column for column in own if any(column.points(user) is not None for user in strangers)]:
+        if mixed := [column for column in own if any(_seen(column, user) for user in strangers)]:
             yield "other_grades", chapter, mixed, True
         for column in own:
             grades = column.grades.values()
             if column.is_scale:
                 yield "recalculated", chapter, [column], False
-            if column.is_scale or sum(grade.is_overridden for grade in grades) > 1:
-                yield "all_overridden", chapter, [column], False
+            if not column.is_published:
+                yield "all_closed", chapter, [column], False
             if sum(grade.is_locked for grade in grades) > 1:
                 yield "all_locked", chapter, [column], False
+
+
+def _seen(column: Column, user: User) -> bool:
+    """Return True if a tool can see a grade in a cell. In Canvas, that takes an earlier message from a tool."""
+    grade = column.grades.get(user.id, Grade())
+    if grade.result:
+        return grade.points is not None and (not grade.is_overridden or grade.result[0] == grade.points)
+    return grade.points is not None and grade.changed_s is not None
 
 
 def _is_listed(course: Course, user: User) -> bool:
@@ -222,16 +245,21 @@ def _check_cells(known: KnownClass, course: Course, report: Any) -> Iterator[str
             story = f"{earned} has {found} in column {column.id}, and the report says {reason}"
             assert reason is None or reason != causes.get(url), f"one cause has two messages: {story}"
             assert (("scaled", url) in notes) == (column.maximum != earned.maximum and url not in causes)
-            obstacles = _obstacles(known, column, earned, choices[0])
+            obstacles = _obstacles(known, column, earned)
 
-            if found not in [points and round(points * column.maximum / earned.maximum, 5) for points in choices]:
+            grade = column.grades.get(earned.student.id, Grade())
+            if grade.is_overridden and found is not None and not _seen(column, earned.student):
+                assert reason in obstacles or causes.get(url) == "closed" or None in choices, story
+                yield "unseen"
+            elif found not in [points and round(points * column.maximum / earned.maximum, 5) for points in choices]:
                 assert (reason or causes.get(url)) in obstacles, story
                 yield reason or f"{causes[url]} column"
             elif len(choices) > 1 or not earned.has_chapter:
                 assert reason is None or reason in obstacles, story
                 yield "closed" if found is None else "closed, points stay"
             else:
-                assert reason is None, story
+                # A probe only shows that a person has graded an empty cell, and not what they've entered.
+                assert reason is None or (reason == "changed" and grade.is_overridden and grade.result), story
                 yield _word_for(earned, choices[0], is_noted=("hidden", url) in notes)
         _check_points_stay(known, course, earned)
     assert not named, f"these cells don't exist: {named}"
@@ -250,7 +278,7 @@ def _check_points_stay(known: KnownClass, course: Course, earned: Earned) -> Non
     """Points that were earned through an activity are in the gradebook, even if that has closed since."""
     activities = known.activities(course, earned.chapter)
     grades = [activity.column.grades.get(earned.student.id, Grade()) for activity in activities if activity.column]
-    is_blocked = any(grade.is_locked or grade.is_overridden for grade in grades)
+    is_blocked = any(_obstacles(known, activity.column, earned) for activity in activities if activity.column)
     has_visible_points = earned.points > (earned.chapter == "c1")
     was_open = any(activity in activities for activity in known.earned_in.get((earned.student, earned.chapter), ()))
     if has_visible_points and was_open and known.has_opened(earned.chapter) and _is_listed(course, earned.student):

@@ -159,18 +159,32 @@ class ClassResults(Struct, frozen=True):
 
 
 GradeReason: TypeAlias = Literal[
-    "waiting", "not_enrolled", "refused", "locked", "overridden", "not_linked", "removed", "two_accounts"
-]
+    "waiting", "not_enrolled", "refused", "closed", "locked", "changed", "overridden", "not_linked", "removed",
+    "two_accounts",
+]  # fmt: skip
 ColumnReason: TypeAlias = Literal[
     "no_column", "no_known_column", "two_columns", "unknown_column", "withdrawn", "other_grades", "hidden", "scaled",
-    "recalculated", "all_overridden", "all_locked", "restricted", "not_open", "no_member_list",
+    "recalculated", "all_closed", "all_locked", "restricted", "not_open", "no_member_list",
 ]  # fmt: skip
-# Why nothing gets through: the platform is down, gives us no access token, can't check our keys, or ignores its token.
-PlatformFailure: TypeAlias = Literal["unreachable", "denied", "no_keys", "unauthorized"]
+# Why nothing gets through: the platform is down, wants a pause, gives us no access token, can't check our keys, or
+# refuses the course's gradebook.
+PlatformFailure: TypeAlias = Literal["unreachable", "throttled", "denied", "no_keys", "unauthorized"]
+
+
+class ReleasedCell(Struct, frozen=True):
+    """The cell of a platform's ``user`` in a ``column``, and the grade that someone else has left there."""
+
+    user: str
+    column: str
+    found: float | None
 
 
 class GradeDifference(Struct, frozen=True):
-    """Why a platform doesn't have a student's points in the ``column`` with this URL, and its HTTP ``status``."""
+    """Why a platform doesn't have a student's points in the ``column`` with this URL, and its HTTP ``status``.
+
+    Attributes:
+        release: What the teacher can send back to have the cell written, if someone else has changed it.
+    """
 
     reason: GradeReason
     member: str
@@ -178,6 +192,7 @@ class GradeDifference(Struct, frozen=True):
     chapter: str
     column: str | None = None
     status: int | None = None
+    release: ReleasedCell | None = None
 
 
 class ColumnNote(Struct, frozen=True):

@@ -104,6 +104,7 @@ class ClassSummary(Struct, frozen=True):
         seq: The number of its events so far.
         asks_homework: Whether showing the live question's answer ends its points in an assignment.
         platform: The title of its course on a learning platform, if it's connected.
+        platform_name: What people call that platform, such as "Canvas".
         may_be_new_term: Whether that course seems to have been reset, so that the teacher has to choose.
         other_account: The name of someone else's account that has added the class with the link for teachers.
         link: The token of the link for teachers.
@@ -123,6 +124,7 @@ class ClassSummary(Struct, frozen=True):
     door: Door
     waiting: list[PendingJoin]
     platform: str | None
+    platform_name: str
     may_be_new_term: bool
     other_account: str | None
     link: str

@@ -692,7 +692,8 @@ def _fits(classroom: Classroom, event: Event) -> bool:
 def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -> None:
     """Raise Refused if the log has no room. Other students can't keep one from joining or handing in."""
     first = new_events[0]
-    if isinstance(first, events.HandedIn | events.MemberJoined | events.GradeSent | events.GradeRefused):
+    is_delivery = isinstance(first, events.GradeOffered | events.GradeSent | events.GradeRefused)
+    if is_delivery or isinstance(first, events.HandedIn | events.MemberJoined):
         return
 
     if actor == "teacher" and not all(_fits(classroom, event) for event in new_events):

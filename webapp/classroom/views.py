@@ -616,6 +616,7 @@ def summary(class_id: str) -> JsonResponse[answers.ClassSummary]:
             door=state.people.door,
             waiting=classroom.waiting.requests,
             platform=state.platform.title if state.platform.course else None,
+            platform_name=state.platform.name,
             may_be_new_term=state.platform.new_term_sign is not None,
             other_account=other_account,
             link=link,

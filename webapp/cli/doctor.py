@@ -407,7 +407,7 @@ def _is_on(connection: PlatformConnection, platform: Platform) -> bool:
 
 def _check_course(name: str, platforms: Platforms, connections: Iterable[PlatformConnection]) -> Finding:
     """Read the columns of the first course that still exists."""
-    from webapp.lti.services import UNAUTHORIZED_STATUSES, CourseServices, Unavailable
+    from webapp.lti.services import CourseServices, Unavailable
 
     finding = note(f"{name} has no connected course yet, so its gradebook wasn't checked.")
     for connection in connections:
@@ -419,13 +419,13 @@ def _check_course(name: str, platforms: Platforms, connections: Iterable[Platfor
                 return ok(f"This site can read {course}.")
         except Unavailable as outage:
             return problem(f"Can't read {course} ({outage}). Check that the platform works.")
-        if services.refusal_status in UNAUTHORIZED_STATUSES:
+        if services.refusal_status == 401:
             return problem(
-                f"Can't read {course} (status {services.refusal_status}), so it probably gets no grades. Its web server"
-                " may drop the Authorization header. Ask its administrator to pass that on to Moodle."
+                f"Can't read {course} (status 401), so it gets no grades. Its web server may drop the Authorization"
+                f" header. Ask its administrator to pass that on to {connection.name}."
             )
         reason = f"status {services.refusal_status}" if services.refusal_status else "it offers no list of them"
-        finding = unknown(f"Can't read {course} ({reason}). Open one of its activities, and check again.")
+        finding = unknown(f"Can't read {course} ({reason}). Unless it has ended, open an activity, and check again.")
     return finding
 
 

@@ -40,7 +40,7 @@ def _open_platforms() -> Iterator[tuple[Stores, PlatformStore, Platforms]]:
 
 @click.group()
 def lti() -> None:
-    """Manage learning platforms, such as Moodle. The server needs no restart."""
+    """Manage learning platforms, such as Moodle and Canvas. The server needs no restart."""
 
 
 @lti.command()
@@ -53,6 +53,7 @@ def invite(days: int) -> None:
         invitation = invitations.invite(store, stores.classes.secret("lti"), days * DAY_MS // 1000)
     click.echo(f"{stores.settings.address}/lti/register?invitation={invitation}")
     click.echo('In Moodle, open "Manage tools", paste this address, and click "Add LTI Advantage".', err=True)
+    click.echo('In Canvas, open "Developer Keys", add an "LTI Registration", and paste it there.', err=True)
     click.echo(f"It works once, until {format_time(wall_ms() + days * DAY_MS)} UTC. Keep it private.", err=True)
 
 

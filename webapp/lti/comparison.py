@@ -4,6 +4,7 @@ A *column* is what LTI calls a line item, and is known by its URL. A *user* is t
 """
 
 import math
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -12,18 +13,14 @@ from msgspec import Struct, structs
 from webapp.assignments import results
 from webapp.classroom.model.chapters import Item
 from webapp.classroom.model.events import ColumnRead, Score
-from webapp.classroom.model.grades import NO_ANSWER, OVERRIDDEN, CellKey, ScoreDelivery
+from webapp.classroom.model.grades import NO_ANSWER, NO_SCORE, OVERRIDDEN, UNWRITTEN, CellKey, OwnGrades, ScoreDelivery
 from webapp.classroom.model.people import Member
 from webapp.classroom.model.state import ClassState
 from webapp.i18n.text_validation import mark_hidden
 
-NO_SCORE = Score(None, 0)
-
-# How platforms refuse a score for someone who isn't in the course.
-NOT_ENROLLED_STATUSES = (400, 404, 422)
 # These may go away without any change that we can see. Moodle answers 500 both for a fault and for a locked grade.
 _TRANSIENT_STATUSES = (401, 403, 409, 500)
-# After the last of these pauses, such a refusal is final, too.
+# After the last of these pauses, such a refusal waits for the next reading, like any other.
 RETRY_PAUSES_MS = (2_000, 60_000, 3_600_000, 86_400_000)
 
 # Platforms round to two decimals, or more.
@@ -47,7 +44,9 @@ class Column(Struct, frozen=True, rename="camel"):
 
 
 class Result(Struct, frozen=True, gc=False):
-    score: float
+    """An entry of a column. One that was cleared has no ``score``."""
+
+    score: float | None
     maximum: float
 
 
@@ -56,13 +55,14 @@ class Reading(Struct, frozen=True):
 
     Attributes:
         is_listed: Whether these are all of our ``columns``, and not only those of opened activities.
-        results: By column, and then by user. Unreadable columns and empty cells are left out.
+        results: By column, and then by user. Unreadable columns and cells without an entry are left out.
         learners: Their names by user, if the platform lists them.
         excluded: By an activity's ID, the learners who can't open it. It's left out if the platform doesn't say.
         has_list_failed: Whether the member list has had an internal error, so that ``excluded`` is incomplete.
         deleted: The IDs of the activities that no longer exist.
-        refusal_status: The HTTP status with which the platform has rejected our access token for its columns.
+        is_partial: Whether we've only taken a sample of the ``results``, and haven't asked who's ``excluded``.
         seq: The class's latest event when the reading began. The platform may not have known of later ones.
+        column_seqs: The same for the columns that were read again since.
     """
 
     columns: list[Column]
@@ -72,15 +72,24 @@ class Reading(Struct, frozen=True):
     excluded: dict[str, frozenset[str]] = {}
     has_list_failed: bool = False
     deleted: frozenset[str] = frozenset()
-    refusal_status: int | None = None
+    is_partial: bool = False
     seq: float = math.inf
+    column_seqs: dict[str, int] = {}
 
     def is_enrolled(self, user: str) -> bool | None:
         return None if self.learners is None else user in self.learners
 
+    def has(self, user: str, column: str, grade: float | None) -> bool:
+        result = self.results.get(column, {}).get(user)
+        return column in self.results and (result.score if result else None) == grade
+
 
 class GradeCell(Struct, frozen=True):
-    """A cell of the gradebook: the score that it should have, the ``last`` one that we sent, and its ``result``."""
+    """A cell of the gradebook: the score that it should have, the ``last`` one that we sent, and its ``result``.
+
+    Attributes:
+        is_stale: Whether the ``result`` may be from before our latest score.
+    """
 
     member: str
     user: str
@@ -91,6 +100,9 @@ class GradeCell(Struct, frozen=True):
     is_readable: bool = False
     result: Result | None = None
     is_enrolled: bool | None = None
+    own: OwnGrades = UNWRITTEN
+    column_max: float | None = None
+    is_stale: bool = False
 
     @property
     def key(self) -> CellKey:
@@ -106,15 +118,41 @@ class GradeCell(Struct, frozen=True):
             is_readable=self.column in reading.results,
             result=reading.results.get(self.column, {}).get(self.user),
             is_enrolled=reading.is_enrolled(self.user),
+            is_stale=self.own.seq > reading.column_seqs.get(self.column, reading.seq),
         )
+
+    def _shows(self, score: Score, maximum: float | None = None) -> bool:
+        """Return True if the result is a score, scaled to its own maximum or to this one."""
+        if self.result is None or self.result.score is None or score.points is None:
+            return self.found is None and score.points is None
+        one_point = (maximum or self.result.maximum) / score.points_max
+        return abs(self.result.score - score.points * one_point) <= min(_ROUNDING, one_point / 2)
 
     @property
     def is_verified(self) -> bool:
-        """Whether we've read the right grade. The platform scales points to the column's maximum."""
-        if self.result is None or self.score.points is None:
-            return self.is_readable and self.result is None and self.score.points is None
-        one_point = self.result.maximum / self.score.points_max
-        return abs(self.result.score - self.score.points * one_point) <= min(_ROUNDING, one_point / 2)
+        """Whether we've read the right grade."""
+        return self.is_readable and self._shows(self.score)
+
+    @property
+    def has_new_maximum(self) -> bool:
+        """Whether the column's maximum has changed since our score. The platform may not have scaled its grades."""
+        return None not in (self.column_max, self.own.column_max) and self.column_max != self.own.column_max
+
+    @property
+    def is_theirs(self) -> bool:
+        """Whether someone else has entered, changed, or cleared the grade. Then only a teacher can let us write."""
+        own = self.own
+        if not self.is_readable or self.is_stale or self.found in own.grades:
+            return False
+        if self.result is None and (own.may_be_gone or self.is_enrolled is False):
+            return False
+        is_in_new_scale = self.has_new_maximum and self.result is not None and self.result.maximum == self.column_max
+        is_unscaled = is_in_new_scale and self._shows(own.scores[0], own.column_max)
+        return not (is_unscaled or any(map(self._shows, own.possible_scores)))
+
+    @property
+    def is_first_hand_in(self) -> bool:
+        return self.score.submitted_ms is not None and self.own.scores[0].submitted_ms is None
 
     @property
     def differs(self) -> bool:
@@ -138,16 +176,26 @@ class GradeCell(Struct, frozen=True):
         return bool(self.last and self.last.refusal and self.last.refusal.is_recalculated)
 
     @property
+    def may_pass(self) -> bool:
+        """Whether a refusal can end without any sign, as when a teacher publishes the activity or unlocks the cell."""
+        if self.refusal_status in (None, NO_ANSWER, OVERRIDDEN) or self.is_enrolled is False:
+            return False
+        return self.is_readable or self.refusal_status != 404
+
+    @property
     def due_ms(self) -> float:
         """When to send the score: 0 for now, and infinity for not until something changes."""
         last = self.last
+        if self.is_theirs:
+            return math.inf
         if last is None:
-            # We only take back our own grades.
-            return math.inf if self.score == NO_SCORE else 0
+            return 0 if self.score != NO_SCORE or self.differs else math.inf
         if last.is_outdated or not _says_the_same(last.score, self.score):
             return 0
         if last.refusal is None:
-            return 0 if self.differs and self.score.points is not None else math.inf
+            # Canvas keeps its points under a new maximum, but still tells us the score that we sent.
+            is_unscaled = self.has_new_maximum and bool(self.score.points)
+            return 0 if self.differs or is_unscaled else math.inf
         if self.is_unanswered:
             # A result doesn't show whether the time of the hand-in has arrived, so try again in any case.
             return math.inf if self.is_verified and last.refusals > 1 else 0
@@ -248,6 +296,8 @@ def cells(
 ) -> Iterator[GradeCell]:
     """Yield a cell for each student from the platform in each column of each assignment."""
     columns = columns_by_chapter(class_id, state, reading)
+    # If a tool is installed again, its columns keep their grades, but get new URLs.
+    sent_before = {(user, last.score) for (user, _), last in state.grades.deliveries.items() if last.is_outdated}
     for chapter, items in graded_chapters(state).items():
         if chapter not in columns:
             continue
@@ -262,7 +312,12 @@ def cells(
                 score = scores.get(column.id, NO_SCORE)
                 if score.points == 0 and last is None and reading.has_list_failed:
                     score = NO_SCORE  # They may not be able to open it.
-                yield GradeCell(member_id, user, chapter, column.id, score, last).as_in(reading)
+                unwritten = OwnGrades((NO_SCORE, score)) if (user, score) in sent_before else UNWRITTEN
+                own = state.grades.own.get((user, column.id), unwritten)
+                cell = GradeCell(
+                    member_id, user, chapter, column.id, score, last, own=own, column_max=column.score_maximum
+                )
+                yield cell.as_in(reading)
 
 
 def _scores(
@@ -301,11 +356,19 @@ def _closed_last(state: ClassState, user: str, columns: Sequence[Column]) -> Col
 
 
 def lost_grades(state: ClassState, reading: Reading) -> tuple[set[CellKey], set[CellKey]]:
-    """Return the grades that had arrived in the readable columns: those that are gone, and those that are kept."""
+    """Return the grades that had arrived in the readable columns: those that are gone, and those that are kept.
+
+    A cell that a teacher has cleared still has its entry, so it's no sign of a reset.
+    """
     arrived = {(user, column) for user, column in _arrived(state) if column in reading.results}
     missing = {(user, column) for user, column in arrived if user not in reading.results[column]}
     lost = missing & _arrived(state, reading.seq)
     return lost, arrived - lost
+
+
+def fullest_columns(state: ClassState) -> list[str]:
+    """Return the columns that have our grades, starting with the one that has the most."""
+    return [column for column, _ in Counter(column for _, column in _arrived(state)).most_common()]
 
 
 def deleted_grades(state: ClassState, reading: Reading) -> set[CellKey]:

@@ -2,6 +2,7 @@
 
 A *round* reads a gradebook, sends the scores that differ, and reads them back. There's no queue: what waits follows
 from the class's log and from the platform. So a restart loses nothing, and a moved deadline needs no special case.
+A cell that someone else has changed gets no score until a teacher *releases* it.
 """
 
 import logging
@@ -15,17 +16,18 @@ from dataclasses import dataclass, field
 from msgspec import structs
 
 from engine.model.outcomes import Refused
-from webapp.assignments.answers import GradebookReport
-from webapp.classroom.model.events import Event, GradeRefused, GradeSent, ScoreRefusal
-from webapp.classroom.model.grades import NO_ANSWER, OVERRIDDEN, CellKey
+from webapp.assignments.answers import GradebookReport, ReleasedCell
+from webapp.classroom.model.events import GradeReleased
+from webapp.classroom.model.grades import CellKey
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
 from webapp.lti import comparison
-from webapp.lti.comparison import NOT_ENROLLED_STATUSES, RETRY_PAUSES_MS, GradeCell, Reading
+from webapp.lti.comparison import RETRY_PAUSES_MS, GradeCell, Reading
 from webapp.lti.platforms import Platforms
-from webapp.lti.readings import Readings, is_same_term, record_in_term
+from webapp.lti.readings import Readings, is_same_term
 from webapp.lti.report import report_of
 from webapp.lti.services import CourseServices, Unavailable
+from webapp.lti.writing import CellWriter, is_student
 
 POLL_S = 1.0
 # After this many, let the platform's other classes run.
@@ -45,6 +47,8 @@ IDLE_MAX_MS = 30 * 86_400_000
 FRESH_MIN_MS = 10_000
 # The columns of a deep link only appear when the teacher saves the platform's form.
 FOLLOW_UPS_MS = (10_000, 30_000, 90_000, 300_000)
+# How long a teacher who releases cells waits if the class has no reading, as after a restart.
+RELEASE_WAIT_S = 5
 
 _log = logging.getLogger(__name__)
 
@@ -57,7 +61,7 @@ class _Schedule:
         issuer: Its platform, once we've loaded it.
         cooldown_until_ms: No round starts earlier, whatever happens in the class.
         retry_after_ms: The platform has asked us to wait, so even a teacher can't start one earlier.
-        is_first_round: No round has begun since this process started.
+        retried_ms: When we last retried all refusals that may pass.
         is_dormant: The class has been idle for so long that it gets no periodic readings.
         asked: Counts the requests for a new reading. ``answered`` catches up with it.
         follow_ups_ms: The times of further readings.
@@ -71,7 +75,7 @@ class _Schedule:
     cooldown_until_ms: float = 0
     retry_after_ms: float = 0
     backoff_ms: int = PAUSE_MIN_MS
-    is_first_round: bool = True
+    retried_ms: float = -math.inf
     is_dormant: bool = False
     asked: int = 0
     answered: int = 0
@@ -157,6 +161,21 @@ class Reconciler:
             schedule = self._schedule(class_id)
             schedule.retries |= refused
             schedule.due_ms = 0
+
+    def release(self, class_id: str, cells: Iterable[ReleasedCell]) -> None:
+        """Let our scores replace what a teacher has seen in these cells, but nothing newer. Raises Refused."""
+        try:
+            reading = self.readings.recent(class_id, lambda _: True, RELEASE_WAIT_S).reading
+        except Unavailable:
+            raise Refused("platform_unavailable") from None
+        with self.classes.storage():
+            state = self.classes.use(class_id).state
+            released = [
+                GradeReleased(state.people.users_before_merges[cell.user], cell.user, cell.column, cell.found)
+                for cell in dict.fromkeys(cells)
+                if is_student(state, cell.user) and reading.has(cell.user, cell.column, cell.found)
+            ]
+            self.classes.record(class_id, "teacher", released)
 
     def report(self, class_id: str, yield_control: Callable[[], None] = lambda: None) -> GradebookReport:
         """Compare the class as it is now with the latest reading, and ask for a new one if that's old."""
@@ -264,6 +283,7 @@ class _Round:
         self._now_ms = self._classes.wall_ms()
         state = self._state()
         self._choices = state.platform.choices
+        self._writer = CellWriter(self._classes, class_id, services)
         self._snapshot = self._readings.latest(state)
         self._reading = self._snapshot.reading if self._snapshot else comparison.without_reading(state)
 
@@ -273,9 +293,6 @@ class _Round:
     def run(self) -> None:
         schedule = self._schedule
         period_ms = self._plan()
-        if schedule.is_first_round and not schedule.is_dormant:
-            schedule.retries |= self._possibly_lost_retries()
-        schedule.is_first_round = False
         schedule.follow_up(self._now_ms)
         asked = schedule.asked
         is_stale = self._snapshot is None or self._now_ms - self._snapshot.at_ms >= PERIOD_MIN_MS
@@ -285,6 +302,8 @@ class _Round:
         if must_read or is_doubtful or self._new_maxima() or self._may_be_reset(waiting):
             self._read_all()
             waiting = self._waiting()
+        if self._retries_refusals:
+            schedule.retried_ms = self._now_ms
         if waiting:
             self._deliver(waiting[:SCORES_AT_ONCE])
 
@@ -312,16 +331,12 @@ class _Round:
         self._schedule.is_dormant = idle_ms > IDLE_MAX_MS
         return math.inf if self._schedule.is_dormant else max(PERIOD_MIN_MS, idle_ms * PERIOD_PER_IDLE_TIME)
 
-    def _possibly_lost_retries(self) -> set[CellKey]:
-        """Return the refused cells of students who may have come back just before a restart.
-
-        Without a member list, only their launch says so, and that isn't in the log.
-        """
-        return {
-            key
-            for key, last in self._state().grades.deliveries.items()
-            if last.refusal and last.refusal.status in NOT_ENROLLED_STATUSES and last.refusal.is_enrolled is None
-        }
+    @property
+    def _retries_refusals(self) -> bool:
+        """Whether it's time to retry the refusals that may pass. In an old term, that takes a teacher's look."""
+        schedule = self._schedule
+        is_watched = not schedule.is_dormant or schedule.asked > schedule.answered
+        return is_watched and self._now_ms - schedule.retried_ms >= PERIOD_MIN_MS
 
     def _may_write(self, state: ClassState) -> bool:
         return is_same_term(state, self._choices)
@@ -342,11 +357,12 @@ class _Round:
     def _read_columns(self, cells: Iterable[GradeCell]) -> Reading:
         """Read the columns of these cells again, and return only their results."""
         columns = {cell.column for cell in cells} & self._reading.results.keys()
+        seqs = self._reading.column_seqs | dict.fromkeys(columns, self._state().seq)
         new = self._services.results_of(sorted(columns))
         if len(new) < len(columns):
             self._schedule.ask_for_reading()
         others = {column: results for column, results in self._reading.results.items() if column not in columns}
-        self._reading = structs.replace(self._reading, results=others | new)
+        self._reading = structs.replace(self._reading, results=others | new, column_seqs=seqs)
         return Reading([], results=new)
 
     def _may_be_reset(self, cells: list[GradeCell]) -> bool:
@@ -361,7 +377,7 @@ class _Round:
         """Return True if a first 0 would rest on an old member list. The teacher may have restricted its activity."""
         if self._snapshot is None or self._reading.learners is None:
             return False
-        has_new_zero = any(cell.score.points == 0 and cell.result is None for cell in cells)
+        has_new_zero = any(cell.score.points == 0 and cell.found is None for cell in cells)
         return has_new_zero and not self._snapshot.is_fresh(self._state(), self._now_ms, FRESH_MIN_MS)
 
     def _keep_reading(self) -> None:
@@ -392,7 +408,9 @@ class _Round:
             return []
         waiting = []
         for cell in comparison.cells(self._class_id, state, self._reading, self._now_ms, self._classes.time_slice):
-            is_retried = cell.key in self._schedule.retries and not cell.is_verified
+            if self._retries_refusals and cell.may_pass:
+                self._schedule.retries.add(cell.key)
+            is_retried = cell.key in self._schedule.retries and not (cell.is_verified or cell.is_theirs)
             if is_retried or cell.due_ms <= self._now_ms:
                 waiting.append(cell)
             else:
@@ -403,69 +421,20 @@ class _Round:
     def _deliver(self, cells: list[GradeCell]) -> None:
         """Send scores, read them back, and record each outcome."""
         self._services.authorize()
-        statuses = {cell: self._send(cell) for cell in cells if self._is_wanted(cell)}
+        statuses = dict(filter(None, map(self._writer.write, cells)))
         # If this fails, too, a 500 was an outage, and isn't recorded as a refusal.
-        self._read_columns(statuses)
+        self._read_columns(cells)
         refusals = Counter(status for status in statuses.values() if status)
         if refusals:
             self._reading = structs.replace(self._reading, learners=self._services.learners())
-            # The next round schedules the retries.
+        if refusals or len(statuses) < len(cells):
+            # The next round schedules the retries, and decides again about the cells that have just changed.
             self._schedule.wake_at(self._classes.wall_ms() + RETRY_PAUSES_MS[0])
         for status, count in refusals.items():
             _log.warning("a platform refused %d of the grades of class %s: status %d", count, self._class_id, status)
 
         for sent, status in statuses.items():
             self._classes.time_slice()
-            cell = sent.as_in(self._reading)
-            self._schedule.retries.discard(cell.key)
-            if status:
-                self._record_outcome(cell, status)
-            elif cell.differs:
-                self._record_outcome(cell, OVERRIDDEN, is_recalculated=_is_recalculated(sent, cell))
-            elif cell.was_overridden:
-                self._record_outcome(cell, None)
+            self._schedule.retries.discard(sent.key)
+            self._writer.confirm(sent, sent.as_in(self._reading), status)
         self._keep_reading()
-
-    def _is_wanted(self, cell: GradeCell) -> bool:
-        state = self._state()
-        return self._may_write(state) and cell.chapter in state.coursework.assignments and _is_student(state, cell)
-
-    def _send(self, cell: GradeCell) -> int | None:
-        try:
-            status = self._services.send(cell.column, cell.user, cell.score, self._classes.wall_ms())
-        except Unavailable:
-            self._record_outcome(cell, NO_ANSWER, is_recalculated=cell.was_recalculated)
-            raise
-        # Another 200 for an overridden grade says nothing new.
-        if status is None and not cell.was_overridden:
-            self._record_outcome(cell, None)
-        return status
-
-    def _record_outcome(self, cell: GradeCell, status: int | None, is_recalculated: bool = False) -> None:
-        def decide(state: ClassState) -> list[Event]:
-            # Their data may be being erased.
-            if not _is_student(state, cell):
-                return []
-            # If a merge is undone, the user's ID must stay with their own data.
-            member = state.people.users_before_merges[cell.user]
-            if status is None:
-                return [GradeSent(member, cell.user, cell.column, *structs.astuple(cell.score))]
-            refusal = ScoreRefusal(status, cell.found, cell.is_enrolled, is_recalculated)
-            event = GradeRefused(member, cell.user, cell.column, cell.score, refusal)
-            # However often someone asks for a retry, the log stops growing.
-            return [event] if state.grades.repeats(event) <= len(RETRY_PAUSES_MS) else []
-
-        record_in_term(self._classes, self._class_id, self._choices, decide)
-
-
-def _is_student(state: ClassState, cell: GradeCell) -> bool:
-    member_id = state.people.users.get(cell.user)
-    return member_id is not None and not state.people.members[member_id].removed
-
-
-def _is_recalculated(before: GradeCell, after: GradeCell) -> bool:
-    """Return True if a cell's wrong grade comes from our score: it has changed with it, now or the last time."""
-    if after.found is None:
-        return False
-    earlier = before.last and before.last.refusal
-    return after.found != before.found or bool(earlier and earlier.is_recalculated and earlier.found == after.found)

@@ -19,7 +19,13 @@ _COURSE_ROLE = re.compile(r"(?:http://purl\.imsglobal\.org/vocab/lis/v2/membersh
 _TEACHERS = {"Instructor", "Administrator"}
 STAFF_ROLES = {*_TEACHERS, "TeachingAssistant", "ContentDeveloper", "Manager"}
 # Canvas gives this role to its test student, in addition to Learner.
-_TEST_USER = "http://purl.imsglobal.org/vocab/lti/system/person#TestUser"
+TEST_USER = "http://purl.imsglobal.org/vocab/lti/system/person#TestUser"
+
+# By the code that a launch has for its product, in lowercase.
+_PRODUCTS = {
+    "moodle": "Moodle", "canvas": "Canvas", "openedx": "Open edX", "blackboardlearn": "Blackboard",
+    "desire2learn": "Brightspace", "sakailms.org": "Sakai",
+}  # fmt: skip
 
 _MOODLE_TOKEN_PATH = "/mod/lti/token.php"
 
@@ -68,6 +74,10 @@ class Presentation(Struct, frozen=True):
     return_url: str | None = None
 
 
+class Product(Struct, frozen=True):
+    product_family_code: str | None = None
+
+
 class Launch(Struct, frozen=True):
     """The claims of an ID token that we use."""
 
@@ -90,6 +100,7 @@ class Launch(Struct, frozen=True):
     )
     resource_link: ResourceLink = field(name=f"{CLAIM}resource_link", default=ResourceLink())
     presentation: Presentation = field(name=f"{CLAIM}launch_presentation", default=Presentation())
+    tool_platform: Product = field(name=f"{CLAIM}tool_platform", default=Product())
     link: str | None = field(name=f"{CLAIM}target_link_uri", default=None)
     # PHP writes an empty object as a list.
     custom: Any = field(name=f"{CLAIM}custom", default=None)
@@ -102,6 +113,11 @@ class Launch(Struct, frozen=True):
     @property
     def user(self) -> events.PlatformUser:
         return events.PlatformUser(self.iss, self.course.client_id, self.sub)
+
+    @property
+    def product(self) -> str:
+        """The name of the platform's product, or "" if we don't know it."""
+        return _PRODUCTS.get((self.tool_platform.product_family_code or "").lower(), "")
 
     @property
     def is_deep_link(self) -> bool:
@@ -141,11 +157,15 @@ class Launch(Struct, frozen=True):
 
     @property
     def role(self) -> Literal["learner", "teacher", "other"]:
-        """Someone who teaches elsewhere at the school has that role, too. So the roles in this course decide."""
-        if _TEST_USER in self.roles:
+        """Only the roles in this course count. A former student may be an instructor elsewhere at the school.
+
+        Designers and the school's administrators can add activities, so they're teachers while they do.
+        """
+        if TEST_USER in self.roles:
             return "other"
         in_course = course_roles(self.roles)
-        teaches = bool(_TEACHERS & (in_course or {role.rpartition("#")[2] for role in self.roles}))
+        is_editor = "ContentDeveloper" in in_course or any(role.endswith("#Administrator") for role in self.roles)
+        teaches = bool(_TEACHERS & in_course) or (is_editor and self.is_deep_link)
         if "Learner" in in_course and not (teaches and self.is_deep_link):
             return "learner"
         return "teacher" if teaches else "other"

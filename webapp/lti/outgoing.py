@@ -41,6 +41,15 @@ def is_same_origin(url: str, other_url: str) -> bool:
         return False
 
 
+def origin_of(url: str) -> str | None:
+    """Return a URL's scheme, host, and port, as in "https://example.org". Return None if it isn't on the web."""
+    try:
+        parts = parse_url(url)
+    except ValueError:
+        return None
+    return f"{parts.scheme}://{parts.netloc}" if parts.scheme in ("http", "https") and parts.host else None
+
+
 def _origin(url: str) -> tuple[str | None, str | None, int]:
     # This is the parser that makes the connection. With a backslash, urlsplit finds another host.
     parts = parse_url(url)

@@ -5,7 +5,7 @@ import math
 import re
 import threading
 from collections import deque
-from collections.abc import Callable, Generator, Sequence
+from collections.abc import Callable, Generator, Iterable, Sequence
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
@@ -26,7 +26,7 @@ from requests.structures import CaseInsensitiveDict
 from engine.model.outcomes import Refused
 from webapp.classroom.model.events import PlatformCourse
 from webapp.lti.launches import CLAIM, Id, Launch, Url, without_forged_services
-from webapp.lti.outgoing import BadAnswer, check_stays, platform_session
+from webapp.lti.outgoing import BadAnswer, check_stays, origin_of, platform_session
 from webapp.server.limits.retention import wall_ms
 from webapp.settings import SettingError
 from webapp.store.log_store import StoreFailed
@@ -37,6 +37,8 @@ KEYS_FRESH_MS = 300_000
 KEYS_KEPT_MS = 3_600_000
 KEY_FETCHES_PER_MINUTE = 6
 PAGES_MAX = 200
+# A school has a few hosts, such as one for tests.
+ORIGINS_MAX = 20
 # Moodle refuses a message that's from the future by its own clock, even by one second.
 BACKDATED_S = 30
 # Moodle's Link header has curly quotes and &amp;, so the library would stop after the first page.
@@ -68,6 +70,10 @@ class RegistrationStore(Protocol):
     def registrations(self) -> list[str]: ...
 
     def add_platform(self, issuer: str, client_id: str, registration: str) -> bool: ...
+
+    def add_origin(self, issuer: str, client_id: str, origin: str) -> None: ...
+
+    def origins(self, issuer: str, client_id: str) -> list[str]: ...
 
     def private_key(self) -> bytes | None: ...
 
@@ -245,6 +251,19 @@ class Platforms:
         has_same_addresses = known == structs.replace(platform, deployment_ids=known.deployment_ids)
         if not has_same_addresses or not all(map(known.has_deployment, platform.deployment_ids or ())):
             raise Refused("registration_exists")
+
+    def origins(self, platform: Platform) -> set[str]:
+        """Return the sites that have a platform's pages."""
+        learned = self._store.origins(platform.issuer, platform.client_id) if self._store else []
+        return set(filter(None, map(origin_of, (platform.issuer, platform.auth_login_url, *learned))))
+
+    def add_origins(self, platform: Platform, urls: Iterable[str]) -> None:
+        """Remember the sites of URLs that a platform has vouched for. Each of Canvas's schools has its own."""
+        assert self._store
+        known = self.origins(platform)
+        for origin in set(filter(None, map(origin_of, urls))) - known:
+            if len(known) < ORIGINS_MAX:
+                self._store.add_origin(platform.issuer, platform.client_id, origin)
 
     def _stored_key(self) -> bytes | None:
         return self._store.private_key() if self._store else None

@@ -59,24 +59,31 @@ class Readings:
         self._classes = classes
         self._platforms = platforms
         self._snapshots = WeakKeyDictionary[ClassState, KeptReading]()
+        # What a launch has read of a large course. It's only good for other launches.
+        self._samples = WeakKeyDictionary[ClassState, KeptReading]()
         self._in_progress: dict[str, Future[KeptReading]] = {}
         # By its issuer: until when a platform has asked us to wait.
         self._retry_after_ms: dict[str, float] = {}
 
     def latest(self, state: ClassState) -> KeptReading | None:
-        """Return a class's latest reading, unless the class has learned of something that it lacks."""
-        snapshot = self._snapshots.get(state)
-        if snapshot is None or snapshot.course_seq != state.grades.course_seq:
-            return None
-        known = [*state.platform.columns, *_existing_activities(state)]
-        return snapshot if snapshot.covered.issuperset(known) else None
+        """Return a class's latest full reading, unless the class has learned of something that it lacks."""
+        return _if_current(self._snapshots.get(state), state)
 
-    def new(self, class_id: str, wait_s: float | None = None) -> KeptReading:
+    def latest_for_launch(self, state: ClassState) -> KeptReading | None:
+        """Like ``latest``, but the reading may be partial."""
+        snapshots = filter(None, (self.latest(state), _if_current(self._samples.get(state), state)))
+        return max(snapshots, key=lambda snapshot: snapshot.at_ms, default=None)
+
+    def new(self, class_id: str, wait_s: float | None = None, may_be_partial: bool = False) -> KeptReading:
         """Return a reading that begins after this call. Raises Unavailable, like ``recent``."""
-        return self.recent(class_id, lambda _: False, wait_s)
+        return self.recent(class_id, lambda _: False, wait_s, may_be_partial)
 
     def recent(
-        self, class_id: str, is_enough: Callable[[KeptReading], bool], wait_s: float | None = None
+        self,
+        class_id: str,
+        is_enough: Callable[[KeptReading], bool],
+        wait_s: float | None = None,
+        may_be_partial: bool = False,
     ) -> KeptReading:
         """Return the latest reading or the one in progress if it's enough, or else one that begins after this call.
 
@@ -91,40 +98,48 @@ class Readings:
             return future.result()
 
         def enough() -> KeptReading | None:
-            snapshot = self.latest(self._classes.preload(class_id).state)
+            state = self._classes.preload(class_id).state
+            snapshot = self.latest_for_launch(state) if may_be_partial else self.latest(state)
             return snapshot if snapshot and is_enough(snapshot) else None
 
         earlier = self._in_progress.get(class_id)
         if earlier and not enough():
             finished(earlier)
-        return enough() or finished(self._start(class_id))
+        snapshot = enough()
+        # A launch may start its partial reading just before ours.
+        while snapshot is None or (snapshot.reading.is_partial and not may_be_partial):
+            snapshot = finished(self._start(class_id, may_be_partial))
+        return snapshot
 
-    def _start(self, class_id: str) -> Future[KeptReading]:
+    def _start(self, class_id: str, may_be_partial: bool) -> Future[KeptReading]:
         """Return the reading that's in progress, or else start one."""
         future: Future[KeptReading] = Future()
         in_progress = self._in_progress.setdefault(class_id, future)
         if in_progress is future:
-            threading.Thread(target=self._run, args=(class_id, future), name="reading", daemon=True).start()
+            arguments = class_id, may_be_partial, future
+            threading.Thread(target=self._run, args=arguments, name="reading", daemon=True).start()
         return in_progress
 
     def keep(self, class_id: str, snapshot: KeptReading) -> None:
         """Make a reading the latest one, unless another has begun since."""
         classroom = self._classes.preload(class_id)
         kept = self._snapshots.get(classroom.state)
-        if kept is None or (kept.reading.seq, kept.at_ms) <= (snapshot.reading.seq, snapshot.at_ms):
+        if snapshot.reading.is_partial:
+            self._samples[classroom.state] = snapshot
+        elif kept is None or (kept.reading.seq, kept.at_ms) <= (snapshot.reading.seq, snapshot.at_ms):
             classroom.gradebook_bytes = snapshot.memory_bytes
             self._snapshots[classroom.state] = snapshot
 
-    def _run(self, class_id: str, future: Future[KeptReading]) -> None:
+    def _run(self, class_id: str, may_be_partial: bool, future: Future[KeptReading]) -> None:
         try:
-            finish = partial(future.set_result, self._read(class_id))
+            finish = partial(future.set_result, self._read(class_id, may_be_partial))
         except Exception as error:
             finish = partial(future.set_exception, error)
         # First, so that no one who has waited for this reading gets it as a new one.
         del self._in_progress[class_id]
         finish()
 
-    def _read(self, class_id: str) -> KeptReading:
+    def _read(self, class_id: str, may_be_partial: bool) -> KeptReading:
         state = self._classes.preload(class_id).state
         platform = state.platform
         if platform.course is None:
@@ -134,10 +149,14 @@ class Readings:
 
         issuer = platform.course.issuer
         if self._classes.wall_ms() < self._retry_after_ms.get(issuer, 0):
-            raise Unavailable("the platform has asked us to wait")
+            raise Unavailable("the platform has asked us to wait", "throttled")
         services = CourseServices(self._platforms, platform.course, platform.services)
+        samples = comparison.fullest_columns(state) if may_be_partial else None
         try:
-            reading = structs.replace(services.read(opened, links), seq=seq)
+            reading = structs.replace(services.read(opened, links, samples), seq=seq)
+            # One column isn't enough to say that the course was reset.
+            if reading.is_partial and terms.suspect(state, reading, self._classes.wall_ms()):
+                reading = structs.replace(services.read(opened, links), seq=seq)
         except Unavailable as outage:
             self._retry_after_ms[issuer] = self._classes.wall_ms() + outage.wait_ms
             raise
@@ -163,6 +182,13 @@ class Readings:
         snapshot = KeptReading(reading, now_ms, course_seq, frozenset([*opened, *links, *found]))
         self.keep(class_id, snapshot)
         return snapshot
+
+
+def _if_current(snapshot: KeptReading | None, state: ClassState) -> KeptReading | None:
+    if snapshot is None or snapshot.course_seq != state.grades.course_seq:
+        return None
+    known = [*state.platform.columns, *_existing_activities(state)]
+    return snapshot if snapshot.covered.issuperset(known) else None
 
 
 def _existing_activities(state: ClassState) -> list[str]:

@@ -5,10 +5,18 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TypeAlias
 
 from webapp.assignments import results
-from webapp.assignments.answers import ColumnNote, ColumnReason, GradebookReport, GradeDifference, GradeReason
+from webapp.assignments.answers import (
+    ColumnNote,
+    ColumnReason,
+    GradebookReport,
+    GradeDifference,
+    GradeReason,
+    ReleasedCell,
+)
+from webapp.classroom.model.grades import NO_SCORE, NOT_ENROLLED_STATUSES
 from webapp.classroom.model.state import ClassState
-from webapp.lti import comparison
-from webapp.lti.comparison import NO_SCORE, NOT_ENROLLED_STATUSES, Column, GradeCell, Reading, for_display
+from webapp.lti import canvas, comparison
+from webapp.lti.comparison import Column, GradeCell, Reading, for_display
 
 _ByChapter: TypeAlias = Mapping[str | None, list[Column]]
 
@@ -18,7 +26,7 @@ COMMON_SHARE = 0.75
 _EXPLAINS: dict[ColumnReason | None, tuple[GradeReason, ...]] = {
     None: (),
     "recalculated": ("overridden",),
-    "all_overridden": ("overridden",),
+    "all_closed": ("closed",),
     "all_locked": ("locked",),
 }
 
@@ -32,10 +40,6 @@ def report_of(
 ) -> GradebookReport:
     """Compare a class with the ``latest`` reading. Without one, only say what its log knows."""
     reading = latest or comparison.without_reading(state)
-    if reading.refusal_status:
-        # Everything else would only be a consequence.
-        return GradebookReport("unauthorized", http_status=reading.refusal_status)
-
     columns = comparison.columns_by_chapter(class_id, state, reading)
     cells = list(comparison.cells(class_id, state, reading, now_ms, yield_control))
     causes = _common_causes(cells)
@@ -69,7 +73,7 @@ def _common_causes(cells: Iterable[GradeCell]) -> dict[str, ColumnReason]:
     """Return the cause by the URL of each column that differs as a whole."""
     sent: dict[str, list[GradeCell]] = {}
     for cell in cells:
-        if cell.score.points is not None and cell.due_ms != 0:
+        if cell.score.points is not None and cell.due_ms != 0 and not cell.is_theirs:
             sent.setdefault(cell.column, []).append(cell)
 
     causes: dict[str, ColumnReason] = {}
@@ -78,8 +82,8 @@ def _common_causes(cells: Iterable[GradeCell]) -> dict[str, ColumnReason]:
         count_min = max(2, COMMON_SHARE * len(own))
         if any(cell.was_recalculated and cell.differs for cell in own):
             causes[column] = "recalculated"
-        elif counts["overridden"] >= count_min:
-            causes[column] = "all_overridden"
+        elif counts["closed"] and counts["closed"] >= COMMON_SHARE * len(own):
+            causes[column] = "all_closed"
         elif counts["locked"] >= count_min:
             causes[column] = "all_locked"
     return causes
@@ -101,7 +105,8 @@ def _of_cells(state: ClassState, cells: Iterable[GradeCell]) -> Iterator[GradeDi
         if reason:
             status = None if reason == "waiting" else cell.refusal_status
             name = state.people.members[cell.member].name
-            yield GradeDifference(reason, cell.member, name, cell.chapter, cell.column, status)
+            release = ReleasedCell(cell.user, cell.column, cell.found) if cell.is_theirs and cell.differs else None
+            yield GradeDifference(reason, cell.member, name, cell.chapter, cell.column, status, release)
 
 
 def _reason(cell: GradeCell) -> GradeReason | None:
@@ -109,15 +114,20 @@ def _reason(cell: GradeCell) -> GradeReason | None:
         return "waiting"
     if cell.is_verified:
         return None
-    if cell.was_overridden:
+    refusal = cell.last and cell.last.refusal
+    if refusal and cell.was_overridden and (cell.found == refusal.found or not cell.is_theirs):
         return "overridden"
+    if cell.is_theirs:
+        return "changed"
     match cell.refusal_status:
         case None:
-            return "overridden" if cell.differs else None
+            return None
         case 500:
             return "locked"
         case status if status in NOT_ENROLLED_STATUSES and cell.is_enrolled is False:
             return "not_enrolled"
+        case 400 | 422 if cell.is_enrolled:
+            return "closed"
     return "refused"
 
 
@@ -141,10 +151,16 @@ def _of_removed(state: ClassState, reading: Reading, columns: _ByChapter) -> Ite
                     yield GradeDifference("removed", member.id, member.name, chapter, column.id)
 
 
+def _grades(reading: Reading, column: Column) -> dict[str, float]:
+    """Return the grades that we've read in a column, by user."""
+    entries = reading.results.get(column.id, {}).items()
+    return {user: own.score for user, own in entries if own.score is not None and not canvas.is_probe(own, column)}
+
+
 def _graded_users(state: ClassState, reading: Reading, column: Column) -> set[str]:
     """Return who has a grade in a column. If we can't read it, that's everyone who got one from us."""
     if column.id in reading.results:
-        return set(reading.results[column.id])
+        return set(_grades(reading, column))
     return {user for (user, url), last in state.grades.deliveries.items() if url == column.id and last.has_grade}
 
 
@@ -175,10 +191,10 @@ def _warnings(state: ClassState, reading: Reading, columns: _ByChapter) -> Itera
 def _may_count_twice(state: ClassState, reading: Reading, columns: Sequence[Column]) -> bool:
     """Return True if a student can get points in several of these columns. Each group may have its own."""
     links = {column.id: comparison.activity_of(state, column) for column in columns}
+    grades = {column.id: _grades(reading, column) for column in columns}
 
     def counts(user: str, url: str) -> bool:
-        result = reading.results.get(url, {}).get(user)
-        return state.platform.may_open(user, links[url]) or bool(result and result.score)
+        return state.platform.may_open(user, links[url]) or bool(grades[url].get(user))
 
     open_to_all = sum(not state.platform.is_restricted(link) for link in links.values())
     of_each_user = (sum(counts(user, url) for url in links) for user in state.people.users)

@@ -1,6 +1,6 @@
 """Read and write a course on a platform, with LTI's services for grades (AGS) and for members (NRPS)."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
 from functools import cached_property
@@ -18,17 +18,22 @@ from werkzeug.http import parse_date
 from engine.model.outcomes import Refused
 from webapp.assignments.answers import PlatformFailure
 from webapp.classroom.model.events import PlatformCourse, PlatformServices, Score
+from webapp.lti import canvas
 from webapp.lti.comparison import Column, Reading, Result, for_display, maximum_tag
-from webapp.lti.launches import SCORE_SCOPE
+from webapp.lti.launches import SCORE_SCOPE, TEST_USER
 from webapp.lti.outgoing import is_same_origin, platform_session
 from webapp.lti.platforms import Connector, Platforms
 
+RESULTS_SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly"
 MEMBERS_SCOPE = "https://purl.imsglobal.org/spec/lti-nrps/scope/contextmembership.readonly"
 _MEMBERS_TYPE = "application/vnd.ims.lti-nrps.v2.membershipcontainer+json"
 _COLUMN_TYPE = "application/vnd.ims.lis.v2.lineitem+json"
 
 _RETRY_AFTER_MAX_S = 3_600
-UNAUTHORIZED_STATUSES = (401, 403)
+# A platform may send fewer. Unless we ask, Canvas sends 10.
+_PAGE_SIZE = 1_000
+# How Moodle and Canvas answer a request for the members of an activity that's gone.
+_DELETED_STATUSES = (404, 400)
 
 
 class Unavailable(Exception):
@@ -61,7 +66,8 @@ class _Member(Struct, frozen=True):
 
     @property
     def is_learner(self) -> bool:
-        return self.status == "Active" and any(role.rpartition("#")[2] == "Learner" for role in self.roles)
+        has_role = any(role.rpartition("#")[2] == "Learner" for role in self.roles)
+        return has_role and self.status == "Active" and TEST_USER not in self.roles
 
 
 class CourseServices:
@@ -75,13 +81,14 @@ class CourseServices:
         self._course = course
         self._offered = offered
         # Version 3.0 logged no scopes.
-        self._scopes = list(offered.scopes or [SCORE_SCOPE])
+        self._scopes = list(offered.scopes or [RESULTS_SCOPE, SCORE_SCOPE])
         self._may_renew_token = True
         # As the platform has sent them for the latest call of ``learners``.
         self.members: list[dict[str, Any]] = []
         # The HTTP status of the latest request for columns or results that the platform has refused.
         self.refusal_status: int | None = None
         self._has_list_failed = False
+        self._has_many_members = False
 
     @property
     def _is_write_only(self) -> bool:
@@ -93,10 +100,15 @@ class CourseServices:
             self.authorize()  # This may narrow the scopes.
         return not self._is_write_only
 
-    def read(self, opened: Iterable[str] = (), activities: Iterable[str] = ()) -> Reading:
-        """Read everything, including the columns that launches have named, and who can open these activities."""
+    def read(self, opened: Iterable[str], activities: Iterable[str], samples: Sequence[str] | None = None) -> Reading:
+        """Read everything, including the columns that launches have named, and who can open these activities.
+
+        With ``samples``, someone is waiting. If the course is so large that its lists have several pages, we then only
+        read the results of the first of these columns that still exists.
+        """
+        self.refusal_status = None
         listed = self.columns()
-        refusal_status = self.refusal_status if self.refusal_status in UNAUTHORIZED_STATUSES else None
+        list_refusal = self.refusal_status
         columns = {column.id: column for column in listed or ()}
         list_prefix = (self._offered.line_items or "").partition("?")[0] + "/"
         for url in opened:
@@ -105,10 +117,17 @@ class CourseServices:
             # If its own list lacks it, it was deleted. But Open edX has a separate list for each activity.
             elif url not in columns and not url.startswith(list_prefix) and (column := self._column(url)):
                 columns[column.id] = column
-        results = self.results_of(columns)
+
         learners = self.learners()
-        reading = Reading(list(columns.values()), listed is not None, results, learners, refusal_status=refusal_status)
-        return structs.replace(self._with_restrictions(reading, activities), has_list_failed=self._has_list_failed)
+        is_partial = samples is not None and self._has_many_members and listed is not None
+        results = self.results_of([url for url in samples or () if url in columns][:1] if is_partial else columns)
+        if list_refusal and not results:
+            # The course may have ended, or a proxy may be wrong. Either way, this isn't about any student.
+            raise Unavailable(f"status {list_refusal} for the columns", "unauthorized", list_refusal)
+        reading = Reading(list(columns.values()), listed is not None, results, learners, is_partial=is_partial)
+        if not is_partial:
+            reading = self._with_restrictions(reading, activities)
+        return structs.replace(reading, has_list_failed=self._has_list_failed)
 
     def _with_restrictions(self, reading: Reading, activities: Iterable[str]) -> Reading:
         """Add what the member list says about these activities, and about those of the columns."""
@@ -121,7 +140,7 @@ class CourseServices:
             try:
                 admitted = _learners(self._members(link))
             except LtiServiceException as error:
-                if error.response.status_code == 404 and link not in with_column:
+                if error.response.status_code in _DELETED_STATUSES and link not in with_column:
                     deleted.add(link)
             except LtiException, ValidationError:
                 continue
@@ -145,19 +164,22 @@ class CourseServices:
         answer = self._connector.make_service_request(self._scopes, url, accept=_COLUMN_TYPE)
         return convert(answer["body"], dict[str, Any])
 
-    def results(self, column: str) -> dict[str, Result] | None:
-        """Return a column's grades by user."""
+    def results(self, column: str, user: str | None = None) -> dict[str, Result] | None:
+        """Return a column's entries by user. For one ``user``, a platform may leave out the others."""
+        self.refusal_status = None
         if not self._may_read:
             return None
-        line_item = LineItem().set_id(column)
+        url = _with_query(column, user_id=user) if user else _with_query(column, limit=_PAGE_SIZE)
+        line_item = LineItem().set_id(url)
         listed = self._read(lambda: convert(list(self._grades().get_grades(line_item)), list[_AgsResult], strict=False))
         if listed is None:
             return None
-        return {
-            str(result.user_id): Result(result.result_score, result.result_maximum or 1)
-            for result in listed
-            if result.result_score is not None
-        }
+        results = {str(result.user_id): Result(result.result_score, result.result_maximum or 1) for result in listed}
+        return {user_id: result for user_id, result in results.items() if result != canvas.UNTOUCHED}
+
+    @property
+    def may_read_results(self) -> bool:
+        return self._may_read and RESULTS_SCOPE in self._scopes
 
     def results_of(self, columns: Iterable[str]) -> dict[str, dict[str, Result]]:
         return {column: results for column in columns if (results := self.results(column)) is not None}
@@ -175,11 +197,12 @@ class CourseServices:
         """Return the members of the course, or of an activity. Raises LtiException or ValidationError."""
         url = self._offered.members or ""
         if link:
-            url += f"{'&' if '?' in url else '?'}{urlencode({'rlid': link})}"
+            url = _with_query(url, rlid=link)
 
         def fetch() -> list[dict[str, Any]]:
             # The library's own function for members follows any number of pages.
-            pages = self._connector.get_paginated_data([MEMBERS_SCOPE], url, accept=_MEMBERS_TYPE)
+            pages = list(self._connector.get_paginated_data([MEMBERS_SCOPE], url, accept=_MEMBERS_TYPE))
+            self._has_many_members |= len(pages) > 1
             return [member for page in pages for member in convert(page["body"], _Members).members]
 
         try:
@@ -188,23 +211,32 @@ class CourseServices:
             self._has_list_failed |= error.response.status_code == 500
             raise
 
-    def send(self, column: str, user: str, score: Score, now_ms: int) -> int | None:
+    def send(self, column: str, user: str, score: Score, now_ms: int, is_first_hand_in: bool) -> int | None:
         """Send a score. If it's refused, return the HTTP status."""
+        if is_first_hand_in:
+            status = self.post(column, user, _as_grade(score), now_ms)
+            # They may have used up their attempts before this class sent anything.
+            if status != 422:
+                return status
+        return self.post(column, user, canvas.without_attempt(_as_grade(score)), now_ms)
 
-        def post(at_ms: float) -> requests.Response | None:
-            grade = _as_grade(score).set_user_id(user).set_timestamp(_iso(at_ms))
+    def post(self, column: str, user: str, grade: Grade, now_ms: int) -> int | None:
+        """Send a message about a cell. If it's refused, return the HTTP status."""
+
+        def post_at(at_ms: float) -> requests.Response | None:
+            grade.set_user_id(user).set_timestamp(_iso(at_ms))
             try:
                 self._request(lambda: self._grades().put_grade(grade, LineItem().set_id(column)))
             except LtiServiceException as error:
                 return error.response
             return None
 
-        refusal = post(now_ms)
+        refusal = post_at(now_ms)
         if refusal is not None and refusal.status_code == 409:
             # Moodle wants a later second than that of the grade's last change, by its own clock.
             date = parse_date(refusal.headers.get("Date"))
             platform_ms = 1_000 * date.timestamp() if date else 0
-            refusal = post(max(now_ms, platform_ms) + 1_000)
+            refusal = post_at(max(now_ms, platform_ms) + 1_000)
         if refusal is not None and refusal.status_code == 401:
             # Even a new access token was rejected, so this isn't about one student.
             raise Unavailable("status 401", "unauthorized", 401)
@@ -249,19 +281,20 @@ class CourseServices:
                 if status == 404:
                     # That's Moodle's answer if it can't fetch our keys.
                     raise Unavailable("status 404 for an access token", "no_keys", status) from None
-                if status not in (400, 401, 403):
+                if status not in (400, 401, 403) or _is_throttled(error.response):
                     raise _outage(error.response) from None
             except (requests.RequestException, KeyError, TypeError) as error:
                 raise Unavailable(type(error).__name__) from None
             else:
-                is_narrowed = set(scopes).intersection(connector.granted_scopes) == {SCORE_SCOPE}
-                self._scopes = [SCORE_SCOPE] if is_narrowed else scopes
+                granted = [scope for scope in scopes if scope in connector.granted_scopes]
+                self._scopes = granted if SCORE_SCOPE in granted else scopes
                 return connector
         raise Unavailable("the platform gives us no access token", "denied", status)
 
     def _grades(self) -> AssignmentsGradesService:
         connector = self._connector  # First, because this may narrow the scopes.
-        endpoint: Any = {"scope": self._scopes, "lineitems": self._offered.line_items}
+        columns_url = self._offered.line_items and _with_query(self._offered.line_items, limit=_PAGE_SIZE)
+        endpoint: Any = {"scope": self._scopes, "lineitems": columns_url}
         return AssignmentsGradesService(connector, endpoint)
 
     def _read[T](self, fetch: Callable[[], T]) -> T | None:
@@ -281,7 +314,7 @@ class CourseServices:
             answer = request()
         except LtiServiceException as error:
             status = error.response.status_code
-            if status in (408, 429) or status > 501:
+            if status == 408 or status > 501 or _is_throttled(error.response):
                 raise _outage(error.response) from None
             if status != 401 or not self._may_renew_token:
                 raise
@@ -295,12 +328,22 @@ class CourseServices:
         return answer
 
 
+def _with_query(url: str, **parameters: object) -> str:
+    return f"{url}{'&' if '?' in url else '?'}{urlencode(parameters)}"
+
+
+def _is_throttled(answer: requests.Response) -> bool:
+    """Canvas can say so with 403."""
+    return answer.status_code == 429 or (answer.status_code == 403 and b"rate limit" in answer.content.lower())
+
+
 def _outage(answer: requests.Response) -> Unavailable:
     retry_after = answer.headers.get("Retry-After", "")
     wait_s = float(retry_after) if retry_after.isdecimal() else 0
     if (until := parse_date(retry_after)) and (now := parse_date(answer.headers.get("Date"))):
         wait_s = (until - now).total_seconds()
-    return Unavailable(f"status {answer.status_code}", http_status=answer.status_code, wait_s=wait_s)
+    failure = "throttled" if _is_throttled(answer) else "unreachable"
+    return Unavailable(f"status {answer.status_code}", failure, answer.status_code, wait_s)
 
 
 def _learners(listed: list[dict[str, Any]]) -> dict[str, str]:

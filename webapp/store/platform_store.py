@@ -15,6 +15,7 @@ from webapp.store.sql_store import is_of_type
 from webapp.store.tables import class_log, classes, platform_classes, platforms, secrets, spent_values
 
 _KEY_NAME = "lti key"
+_ORIGIN_PREFIX = "lti origin "
 # A spent value is kept a little longer than it's valid, because the clocks of workers may differ.
 _CLOCK_SKEW_MS = 60_000
 
@@ -56,6 +57,16 @@ class PlatformStore:
     def remove_platform(self, issuer: str, client_id: str) -> None:
         with self._connect() as connection:
             connection.execute(delete(platforms).filter_by(issuer=issuer, client_id=client_id))
+            connection.execute(delete(secrets).where(secrets.c.name.startswith(_origin_prefix(issuer, client_id))))
+
+    def add_origin(self, issuer: str, client_id: str, origin: str) -> None:
+        """Remember a site with a platform's pages. It's a named value, because the platform may only be in a file."""
+        self._insert(secrets, {"name": _origin_prefix(issuer, client_id) + origin, "secret": origin.encode()})
+
+    def origins(self, issuer: str, client_id: str) -> list[str]:
+        found = select(secrets.c.secret).where(secrets.c.name.startswith(_origin_prefix(issuer, client_id)))
+        with self._connect() as connection:
+            return [origin.decode() for origin in connection.scalars(found)]
 
     def private_key(self) -> bytes | None:
         with self._connect() as connection:
@@ -110,6 +121,10 @@ class PlatformStore:
         """Let a spent value work again, because what it was spent on has failed."""
         with self._connect() as connection:
             connection.execute(delete(spent_values).where(spent_values.c.digest == _digest(value)))
+
+
+def _origin_prefix(issuer: str, client_id: str) -> str:
+    return f"{_ORIGIN_PREFIX}{_digest([issuer, client_id])} "
 
 
 def _digest(value: object) -> str:

@@ -234,7 +234,7 @@ export class ClassDialogs {
     );
     const disconnect = button(`${t("results.disconnect")}…`, () => this.disconnect(), "link-button");
     const platform = summary.platform
-      ? html`${t("lti.connected", { title: summary.platform })} ${disconnect}`
+      ? html`${t("lti.connected", { title: summary.platform, platform: summary.platform_name })} ${disconnect}`
       : t("lti.how");
     dialog.open(
       t("class.settings_title"),
@@ -374,7 +374,7 @@ export class ClassDialogs {
     dialog.open(
       name,
       () => html`${handIns()}${votes}
-        <p>${t("results.came", { days: attended.map(day).join(", ") }, attended.length)} ${student.is_linked ? t("lti.student") : ""}</p>
+        <p>${t("results.came", { days: attended.map(day).join(", ") }, attended.length)} ${student.is_linked ? t("lti.student", { platform: this.page.summary.platform_name }) : ""}</p>
         <form class="form-row section" @submit=${onFields(edit)}>
           <label class="form-field">${t("results.name")}<input name="name" required maxlength=${boot.limits.name} value=${name}></label>
           <label class="form-field">${t("results.student_id")}<input name="id" maxlength=${boot.limits.student_id} value=${student_id}></label>

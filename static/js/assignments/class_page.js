@@ -184,7 +184,7 @@ class ClassPage {
     const claims = this.students.filter((student) => student.claims).length;
     return [
       this.summary.may_be_new_term
-        ? html`<div class="card small accent row notice"><span>${t("lti.maybe_new_term")}</span>
+        ? html`<div class="card small accent row notice"><span>${t("lti.maybe_new_term", { platform: this.summary.platform_name })}</span>
             ${dialogs.termButton(`${t("lti.choose_term")}…`)}</div>`
         : nothing,
       isLinkSaved(this.requests.id, this.summary.link)

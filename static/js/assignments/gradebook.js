@@ -3,6 +3,7 @@
  *
  * @import { ColumnNote, GradebookReport, GradeDifference } from "../wire.js"
  * @import { Dialog } from "../classroom/forms.js"
+ * @import { Facts } from "../lib/words.js"
  * @import { Page } from "./class_dialogs.js"
  */
 import { html, nothing } from "lit";
@@ -15,10 +16,12 @@ import { t } from "../lib/words.js";
 const IDLE_MS = 300_000;
 const OUTAGE_MS = 15_000;
 /** Nothing gets through to the platform. Any other problem would only be a consequence. */
-const FAILURES = ["unreachable", "denied", "no_keys", "unauthorized"];
+const FAILURES = ["unreachable", "throttled", "denied", "no_keys", "unauthorized"];
 /** Longer lists of names start closed. */
 const NAMES_SHOWN = 8;
 const NAMES_IN_LINE = 3;
+/** A request's size is limited. */
+const RELEASED_AT_ONCE = 200;
 
 const NO_FINDINGS = { differences: [], warnings: [], notes: [], not_opened: [] };
 /** For a connected class on a site that no longer has any platform. @type {GradebookReport} */
@@ -61,11 +64,33 @@ export class Gradebook {
     this.page.draw();
   }
 
-  async checkNow() {
-    const answer = await this.page.requests.ask("gradebook", "POST");
+  /** @param {{ cells: unknown[] }} [release] */
+  async checkNow(release) {
+    const answer = await this.page.requests.ask("gradebook", "POST", release);
     if ("error" in answer) return toast(reasonOf(answer));
     this.report = answer;
     this.page.draw();
+  }
+
+  /** Ask whether our points should replace what someone else has entered. @param {[GradeDifference, ...GradeDifference[]]} differences */
+  askToReplace(differences) {
+    const [{ name, chapter }] = differences;
+    const cells = differences.map(({ release }) => release);
+    const replace = async () => {
+      this.open();
+      while (cells.length) await this.checkNow({ cells: cells.splice(0, RELEASED_AT_ONCE) });
+    };
+    const about = this.text("gradebook.replace_about", { name, title: this.titleOf(chapter), count: cells.length });
+    this.dialog.confirm(t(cells.length > 1 ? "gradebook.replace_all" : "gradebook.replace"), about, replace);
+  }
+
+  /** Return a text that names the platform. @param {string} code @param {Facts} [facts] */
+  text(code, facts = {}) {
+    return t(code, { ...facts, platform: this.page.summary.platform_name });
+  }
+
+  open() {
+    this.dialog.open(this.text("gradebook.title"), () => this.details());
   }
 
   line() {
@@ -73,10 +98,9 @@ export class Gradebook {
     // The question about a new term has its own notice.
     if (!report || report.status === "not_connected" || report.status === "new_term") return nothing;
     const needsTeacher = FAILURES.includes(report.status) || this.problems(report).length > 0;
-    const open = () => this.dialog.open(t("gradebook.title"), () => this.details());
     return html`<p id="gradebook" class="card small row notice ${needsTeacher ? "accent" : ""}">
       <span>${this.headline(report)}${this.absent(report)} <small class="soft">${checked(report)}</small></span>
-      ${button(t("gradebook.details"), open, "small")}</p>`;
+      ${button(t("gradebook.details"), () => this.open(), "small")}</p>`;
   }
 
   /** @param {GradebookReport} report */
@@ -86,9 +110,10 @@ export class Gradebook {
 
   /** @param {GradebookReport} report */
   headline(report) {
-    if (report.status !== "differs") return t(`gradebook.status.${report.status}`, { status: report.http_status ?? 0 });
+    const status = report.http_status ?? 0;
+    if (report.status !== "differs") return this.text(`gradebook.status.${report.status}`, { status });
     const problems = this.problems(report);
-    if (problems.length === 0) return t("gradebook.sending");
+    if (problems.length === 0) return this.text("gradebook.sending");
     const more = problems.length > 2 ? [t("gradebook.more", {}, problems.length - 2)] : [];
     return [...problems.slice(0, 2), ...more].join(" ");
   }
@@ -98,13 +123,13 @@ export class Gradebook {
     const names = new Set(differences.filter(({ reason }) => reason !== "waiting").map(({ name }) => name));
     const who = names.size > NAMES_IN_LINE ? t("class.students", {}, names.size) : listOf(names);
     const ofColumns = groups(warnings, ({ reason }) => reason).map((notes) => this.aboutColumns(notes));
-    return names.size ? [t("gradebook.differs", { who }), ...ofColumns] : ofColumns;
+    return names.size ? [this.text("gradebook.differs", { who }), ...ofColumns] : ofColumns;
   }
 
   /** @param {[ColumnNote, ...ColumnNote[]]} notes with the same reason */
   aboutColumns(notes) {
     const titles = notes.flatMap(({ chapter, labels }) => (chapter ? [this.titleOf(chapter, labels[0])] : labels));
-    return t(`gradebook.column.${notes[0].reason}`, { titles: quoted(titles) });
+    return this.text(`gradebook.column.${notes[0].reason}`, { titles: quoted(titles) });
   }
 
   /** @param {string} chapter @param {string} [fallback] for a deleted chapter */
@@ -119,12 +144,13 @@ export class Gradebook {
     const hasFailed = FAILURES.includes(status);
     const { warnings, differences, notes, not_opened } = hasFailed ? NO_FINDINGS : report;
     const hasAdvice = hasFailed || status === "unverified";
+    const advice = hasAdvice ? this.text(`gradebook.advice.${status}`, { status: report.http_status ?? 0 }) : "";
     const columnParts = (/** @type {readonly ColumnNote[]} */ all) =>
       groups(all, ({ reason }) => reason).map((group) => this.columnPart(group));
     const absent = () =>
-      part(t("gradebook.not_opened", {}, not_opened.length), t("gradebook.advice.not_opened"), not_opened);
+      part(t("gradebook.not_opened", {}, not_opened.length), this.text("gradebook.advice.not_opened"), not_opened);
     return html`<div class="form gradebook">
-      ${status === "differs" ? nothing : part(this.headline(report), hasAdvice ? t(`gradebook.advice.${status}`) : "")}
+      ${status === "differs" ? nothing : part(this.headline(report), advice)}
       ${columnParts(warnings)}
       ${groups(differences, ({ reason, status }) => (reason === "refused" ? status : reason)).map((group) => this.studentPart(group))}
       ${not_opened.length ? absent() : nothing}
@@ -137,18 +163,32 @@ export class Gradebook {
   columnPart(notes) {
     const [{ reason }] = notes;
     const labels = reason === "two_columns" ? notes.map((note) => quoted(note.labels)).filter(Boolean) : [];
-    return part(this.aboutColumns(notes), t(`gradebook.advice.${reason}`), labels);
+    return part(this.aboutColumns(notes), this.text(`gradebook.advice.${reason}`), labels);
   }
 
   /** @param {[GradeDifference, ...GradeDifference[]]} differences with the same reason */
   studentPart(differences) {
     const [{ reason, status }] = differences;
+    const heading = this.text(`gradebook.grade.${reason}`, { status: status ?? 0 });
+    const advice = this.text(`gradebook.advice.${reason === "refused" ? adviceFor(status) : reason}`);
+    if (differences.some(({ release }) => release)) {
+      const replaceAll = button(`${t("gradebook.replace_all")}…`, () => this.askToReplace(differences), "small");
+      const cells = differences.map((difference) => this.cellLine(difference));
+      const offersAll = reason === "changed" && cells.length > 1;
+      return html`${part(heading, advice, cells)}${offersAll ? html`<p>${replaceAll}</p>` : nothing}`;
+    }
     const students = groups(differences, ({ member }) => member).map((own) => {
       const titles = new Set(own.map(({ chapter }) => this.titleOf(chapter)));
       return html`${own[0].name} <span class="soft">· ${[...titles].join(" · ")}</span>`;
     });
-    const advice = t(`gradebook.advice.${reason === "refused" ? adviceFor(status) : reason}`);
-    return part(t(`gradebook.grade.${reason}`, { status: status ?? 0 }), advice, students);
+    return part(heading, advice, students);
+  }
+
+  /** @param {GradeDifference} difference */
+  cellLine(difference) {
+    const { name, chapter, release } = difference;
+    const replace = button(`${t("gradebook.replace")}…`, () => this.askToReplace([difference]), "link-button");
+    return html`${name} <span class="soft">· ${this.titleOf(chapter)}</span> ${release ? replace : nothing}`;
   }
 }
 

@@ -56,6 +56,10 @@ def _platform_key() -> RSAKey:
 class Moodle(Site):
     """``now`` returns Unix seconds, for grades and access tokens. JWTs use the real time, as their libraries do."""
 
+    name = "Moodle"
+    services = services
+    addresses = Addresses
+
     def __init__(self, now: Callable[[], float] = time.time, port: int = 0) -> None:
         super().__init__(now)
         self.key = _platform_key()
@@ -71,7 +75,7 @@ class Moodle(Site):
         self.intercept: Callable[[], Any] = lambda: None
         # This many of the next scores are handled, but their connection ends without an answer.
         self.answers_to_lose = 0
-        # The real one only splits a list if the request has a limit.
+        # The real one only splits a list at the request's limit.
         self.page_size = 0
         self.exchanges: list[Exchange] = []
         self.registration_tokens: dict[str, str] = {}
@@ -80,14 +84,14 @@ class Moodle(Site):
 
         app = Flask(__name__)
         app.extensions["moodle"] = self
-        app.register_blueprint(services)
+        app.register_blueprint(self.services)
         app.register_blueprint(pages)
         app.before_request(lambda: abort(503) if self.is_down else self.intercept())
         app.after_request(self._deliver)
         self._server = make_server("127.0.0.1", port, app, threaded=True, request_handler=_Handler)
         # For a browser, this is another site than 127.0.0.1.
         self.url = f"http://localhost:{self._server.server_port}"
-        self.urls = Addresses(self.url)
+        self.urls = self.addresses(self.url)
 
     def __enter__(self) -> Self:
         threading.Thread(target=self._server.serve_forever, args=(0.02,), daemon=True).start()

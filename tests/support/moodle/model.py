@@ -68,6 +68,7 @@ class Course:
     history: list[str] = field(default_factory=list)
     roles: dict[str, Role] = field(default_factory=dict)
     suspended: set[str] = field(default_factory=set)
+    is_concluded: bool = False
 
 
 @dataclass
@@ -77,6 +78,10 @@ class Grade:
     comment: str = ""
     is_overridden: bool = False
     is_locked: bool = False
+    # Only Canvas has these. Its ``result`` is what it keeps for the tool, apart from the gradebook's points.
+    is_excused: bool = False
+    attempts: int = 0
+    result: tuple[float | None, float | None] | None = None
 
 
 @dataclass(eq=False)
@@ -92,6 +97,9 @@ class Column:
     # Then ``maximum`` is its number of steps.
     is_scale: bool = False
     grades: dict[str, Grade] = field(default_factory=dict)
+    # Only Canvas has these.
+    is_published: bool = True
+    attempts_max: float = math.inf
 
     def points(self, user: User) -> float | None:
         return self.grades.get(user.id, Grade()).points
@@ -287,8 +295,8 @@ class Site:
         if activity.column:
             del self.columns[activity.column.id]
 
-    def override(self, column: Column, user: User, points: float) -> None:
-        """Type a grade into the gradebook. Later scores are accepted, and change nothing."""
+    def override(self, column: Column, user: User, points: float | None) -> None:
+        """Type a grade into the gradebook, or clear it. Later scores are accepted, and change nothing."""
         column.grades[user.id] = Grade(points, int(self.now()), is_overridden=True)
 
     def lock(self, column: Column, user: User) -> None:

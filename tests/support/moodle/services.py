@@ -178,7 +178,7 @@ def _require_type(header: str, media_type: str) -> None:
 
 def _page(items: list[Json], media_type: str) -> Response:
     _require_type("Accept", media_type)
-    limit = request.args.get("limit", moodle().page_size, type=int)
+    limit = moodle().page_size or request.args.get("limit", 0, type=int)
     if not limit:
         return _answer(items, media_type)
     start = request.args.get("from", 0, type=int)

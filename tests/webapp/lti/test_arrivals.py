@@ -3,85 +3,26 @@
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any
 
 import pytest
 from click.testing import CliRunner
 from flask import abort, request
 
-from tests.support.assignments import log_proof, puzzle
-from tests.support.campus import Campus, open_campus
-from tests.support.classroom import chapter_of as own_chapter
+from tests.support.campus import open_campus
+from tests.support.connected_class import DAY_S, Term, reasons
 from tests.support.gradebook_oracle import KnownClass
-from tests.support.lti_teacher import TeacherPage
 from tests.support.moodle.claims import LTI
-from tests.support.moodle.model import Activity, User
-from tests.support.term import MY_QUESTION, OWN_ITEMS
-from webapp.classroom.model.state import ClassState
-from webapp.classroom.registry import Classes
 from webapp.cli import main
 from webapp.lti import activities
 from webapp.lti.views import arrivals
 
 pytestmark = pytest.mark.slow
 
-DAY_S = 86_400
-LESSON = "sleeping-node"
-
-
-class Term:
-    """A connected class with the own chapter c1. Nothing is assigned yet."""
-
-    def __init__(self, campus: Campus) -> None:
-        self.campus = campus
-        self.moodle = campus.moodle
-        self.tool = campus.register_by_address()
-        self.known = KnownClass.create(campus)
-        self.known.ask("POST", "chapters", own_chapter(OWN_ITEMS[MY_QUESTION]))
-        self.picker().connect(self.known.token)
-
-    @property
-    def state(self) -> ClassState:
-        return self.campus.site[Classes].preload(self.known.id).state
-
-    def picker(self) -> TeacherPage:
-        return self.campus.page(self.moodle.deep_linking_claims(self.moodle.teacher, self.moodle.course, self.tool))
-
-    def add(self, *chapters: str) -> list[Activity]:
-        return self.moodle.save_deep_link(self.moodle.course, self.tool, self.picker().pick(*chapters))
-
-    def enter(self, student: User, activity: Activity, in_s: int = 5) -> list[str]:
-        """Return the chapters that a student gets, by default once the last reading is too old."""
-        self.campus.now_s += in_s
-        answer = self.campus.launch(self.moodle.claims(student, activity))
-        assert answer.status_code == 303, answer.text
-        self.known.students[student] = answer.location.split("#student=")[1]
-        return self.known.chapters_of(student)
-
-    def solve(self, student: User, slug: str = LESSON) -> Any:
-        """Hand in a puzzle of the chapter Replication, as from the course."""
-        return self.known.ask("POST", f"solutions/lesson-{slug}", {"proof": log_proof(*puzzle(slug))}, student)
-
-    def later(self, seconds: int = 1_000) -> Any:
-        """Return the report once it's quiet."""
-        for pause_s in (seconds, 5, 5):
-            self.campus.now_s += pause_s
-            self.known.ask("GET", "gradebook")
-            self.campus.work()
-        return self.known.ask("GET", "gradebook")
-
-    def grades(self, student: User, *graded: Activity) -> list[float | None]:
-        return [self.moodle.grade(activity, student) for activity in graded]
-
 
 @pytest.fixture
 def term() -> Iterator[Term]:
     with open_campus() as campus:
         yield Term(campus)
-
-
-def reasons(report: Any) -> list[str]:
-    return [found["reason"] for found in (*report["differences"], *report["warnings"], *report["notes"])]
 
 
 # Restrictions
@@ -321,9 +262,7 @@ def test_a_scale_gets_one_message_about_its_column_and_an_override_one_about_its
     moodle.override(quorums.column, moodle.fay, 2)
     term.later(8 * DAY_S)
     term.known.ask("POST", "gradebook")
-    assert reasons(term.later()) == ["overridden", "recalculated"]
-    moodle.override(quorums.column, moodle.dev, 2)
-    assert reasons(term.later()) == ["recalculated", "all_overridden"]
+    assert reasons(term.later()) == ["changed", "recalculated"]
 
 
 def test_a_reset_is_noticed_in_a_column_with_a_scale(term: Term) -> None:

@@ -357,28 +357,28 @@ def test_an_unenrolled_student_holds_up_no_other_and_is_retried_when_they_are_ba
 
 
 def test_a_launch_the_teacher_or_new_points_retry_a_refusal_without_filling_the_log(course: ConnectedClass) -> None:
-    course.answer_scores(422)
+    course.answer_scores(400)
     course.solve(ADA)
-    assert course.sent_at(0, 2) == ["dev 422"]
+    assert course.sent_at(0, 2) == ["dev 400"]
     course.reconciler.retry(course.hall.id, course.moodle.ben.id)
     assert course.sent_at(3) == []
     for _ in range(4):
         course.reconciler.retry(course.hall.id, course.moodle.dev.id)
-        assert course.sent_at(3) == ["dev 422"]
+        assert course.sent_at(3) == ["dev 400"]
     log = course.hall.log
     course.reconciler.check_now(course.hall.id)
-    assert course.sent_at(3, 10) == ["dev 422"]
+    assert course.sent_at(3, 10) == ["dev 400"]
     assert course.hall.log == log
     course.solve(ADA, COURSE_QUESTION)
-    assert course.sent_at(10) == ["dev 422"]
+    assert course.sent_at(10) == ["dev 400"]
 
 
-def test_a_locked_grade_is_tried_five_times(course: ConnectedClass) -> None:
+def test_a_locked_grade_is_retried_soon_and_then_with_each_reading(course: ConnectedClass) -> None:
     course.record(events.MemberRemoved(BEN))
     course.moodle.lock(course.column, course.moodle.dev)
     course.solve(ADA)
     assert course.sent_at(0, 2, 4, 61) == ["dev 500"] * 2
-    assert course.sent_at(62, DAY_S, 2 * DAY_S, 9 * DAY_S) == ["dev 500"] * 3
+    assert course.sent_at(62, 899, DAY_S, 2 * DAY_S, 9 * DAY_S) == ["dev 500"] * 4
     assert course.report() == ["differs", "m1 locked"]
 
 
@@ -386,11 +386,48 @@ def test_a_teachers_own_grades_stay_and_are_named(course: ConnectedClass) -> Non
     for user in (course.moodle.dev, course.moodle.ben):
         course.moodle.override(course.column, user, 2)
     course.solve(ADA)
-    assert course.sent_at(5, 1_000) == ["dev 200"]
-    assert course.report() == ["differs", "m1 overridden", "m2 overridden"]
+    assert course.sent_at(5, 1_000) == []
+    assert course.report() == ["differs", "m1 changed", "m2 changed"]
     del course.column.grades[course.moodle.dev.id]
     assert course.sent_at(2_000) == ["dev 200"]
+    assert course.report() == ["differs", "m2 changed"]
+
+    # An override also outlasts the score that its teacher asks for.
+    [difference] = course.reconciler.report(course.hall.id).differences
+    assert difference.release
+    course.reconciler.release(course.hall.id, [difference.release])
+    assert course.sent_at(2_001, 3_000) == ["ben 200"]
     assert course.report() == ["differs", "m2 overridden"]
+
+
+def test_a_cell_stays_empty_if_its_grade_was_deleted(course: ConnectedClass) -> None:
+    course.solve(ADA)
+    course.solve(BEN)
+    course.sent_at(0)
+    del course.column.grades[course.moodle.dev.id]
+    course.solve(ADA, COURSE_QUESTION)
+    assert course.sent_at(5, 1_000) == []
+    assert course.report() == ["differs", "m1 changed"]
+
+
+def test_a_grade_is_still_ours_if_a_new_maximum_has_not_scaled_it(course: ConnectedClass) -> None:
+    course.solve(ADA)
+    course.sent_at(0)
+    course.column.maximum = 10
+    assert course.sent_at(900) == ["dev 200"]
+    assert course.column.points(course.moodle.dev) == 5
+
+
+@pytest.mark.parametrize(
+    ("path", "report"), [("services.php", ["unauthorized"]), ("/results", ["differs", "m1 refused"])]
+)
+def test_a_cell_that_the_platform_refuses_to_show_gets_no_score(
+    course: ConnectedClass, path: str, report: list
+) -> None:
+    course.solve(ADA)
+    course.moodle.intercept = lambda: ("", 403) if path in request.path else None
+    assert course.sent_at(0, 5) == []
+    assert course.report() == report
 
 
 def test_a_score_arrives_although_the_platforms_clock_is_ahead(course: ConnectedClass) -> None:
@@ -483,8 +520,10 @@ def test_the_report_names_what_only_the_teacher_can_settle(course: ConnectedClas
 
 def test_a_students_refusals_are_exported_and_erased(course: ConnectedClass) -> None:
     hall = course.hall
-    course.moodle.override(course.column, course.moodle.dev, 2)
     course.solve(ADA)
+    course.sent_at(0)
+    course.moodle.lock(course.column, course.moodle.dev)
+    course.solve(ADA, COURSE_QUESTION)
     course.sent_at(5)
     export = student_export(hall.state, hall.id, ADA, log_lines(hall.classes.store, hall.id), [])
     assert b"grade_refused" in b"".join(export["log"])
@@ -518,7 +557,7 @@ def test_a_hand_in_only_reads_its_own_column_and_other_events_read_nothing(cours
     course.solve(BEN)
     course.sent_at(2)
     requested = [exchange.path.rpartition("/")[2] for exchange in course.moodle.exchanges]
-    assert requested == ["token.php", "results", "scores", "results"]
+    assert requested == ["token.php", "results", "results", "scores", "results"]
 
 
 def test_many_scores_take_several_rounds(course: ConnectedClass, monkeypatch: pytest.MonkeyPatch) -> None:

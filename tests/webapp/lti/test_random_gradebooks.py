@@ -1,15 +1,19 @@
-"""Random histories of a Moodle course: once it's quiet, each cell equals our CSV, or the teacher's report says why not.
+"""Random histories of a course: once it's quiet, each cell equals our CSV, or the teacher's report says why not.
+
+The platform is Moodle or Canvas. At no moment may a score replace what a teacher has entered there.
 
 With ``-s``, this prints what the histories have reached.
 """
 
 import math
+import re
 import sys
 from collections import Counter
 from collections.abc import Iterable
 from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta
 from functools import cache
+from itertools import product
 from typing import Literal
 from unittest.mock import patch
 
@@ -28,12 +32,15 @@ from hypothesis.stateful import (
 
 from tests.support.assignments import ATTACK, BEST_ATTACK, log_proof, puzzle
 from tests.support.campus import open_campus
+from tests.support.canvas import Canvas
 from tests.support.classroom import chapter_of as own_chapter
 from tests.support.gradebook_oracle import CHAPTERS, KnownClass, chapter_of, check_report
 from tests.support.lti_teacher import TeacherPage
-from tests.support.moodle.model import Activity, Column, Course, Json, Tool, User
+from tests.support.moodle import Moodle
+from tests.support.moodle.model import Activity, Column, Course, Grade, Json, Tool, User
 from tests.support.term import MY_QUESTION, OWN_ITEMS
 
+PAUSED = ("unreachable", "throttled", "unauthorized")
 QUARTER_S = 900
 HOUR_S = 3_600
 DAY_S = 24 * HOUR_S
@@ -47,6 +54,10 @@ WORK = [
     ("replication", "lesson-read-by-majority"),
 ]
 
+FAULTS = ["", "lose_answer", "go_down", "restart", "throttle"]
+# What can follow a teacher's entry before we've seen it.
+THEN = ["", "earn", "deadline"]
+
 Choice = Literal["new_term", "go_on"]
 CHOICES = st.sampled_from(["new_term", "go_on"])
 
@@ -54,6 +65,12 @@ CHOICES = st.sampled_from(["new_term", "go_on"])
 def pick[T](items: Iterable[T], place: int) -> T:
     listed = list(items)
     return listed[place % len(listed)]
+
+
+def course_of(path: str) -> str | None:
+    """Return the ID of the course whose service has this path."""
+    match = re.search(r"(?:services\.php|CourseSection|courses)/(\d+)/", path)
+    return match and match[1]
 
 
 @cache
@@ -64,11 +81,11 @@ def solution(key: str) -> object:
 class RandomCourse(RuleBasedStateMachine):
     """The teacher works in the newest ``course``, and with the ``known`` class. Earlier courses stay connected."""
 
-    def __init__(self, reached: Counter[str]) -> None:
+    def __init__(self, reached: Counter[str], platform: type[Moodle] = Moodle) -> None:
         super().__init__()
         self.reached = reached
         self.exits = ExitStack()
-        self.campus = self.exits.enter_context(open_campus())
+        self.campus = self.exits.enter_context(open_campus(platform))
         self.moodle = self.campus.moodle
         self.course = self.moodle.course
         self.people = [self.moodle.dev, self.moodle.fay, self.moodle.eve]
@@ -77,6 +94,11 @@ class RandomCourse(RuleBasedStateMachine):
         self.doubtful: set[Course] = set()
         self.missing: set[str] = set()
         self.are_services_down = False
+        self.is_canvas = platform is Canvas
+        # By column and user ID: the points that a teacher has entered, and whether they've excused the student.
+        self.entries: dict[tuple[Column, str], tuple[float | None, bool]] = {}
+        # The points from us that such an entry has replaced.
+        self.covered: dict[tuple[Column, str], float | None] = {}
 
     def teardown(self) -> None:
         with self.exits:
@@ -124,13 +146,13 @@ class RandomCourse(RuleBasedStateMachine):
         return [[column.points(student) for student in self.people] for column in self.columns]
 
     def register(self) -> Tool:
-        self.moodle.is_down = False
+        self.recover()
         return self.campus.register_by_hand() if self.is_manual else self.campus.register_by_address()
 
     # The teacher's choice. People wait for the end of an outage before they open a page.
 
     def teachers_page(self) -> TeacherPage:
-        self.moodle.is_down = False
+        self.recover()
         if self.is_manual and not self.activities:
             self.add_activity(CHAPTERS[0])
         if not self.activities:
@@ -166,7 +188,7 @@ class RandomCourse(RuleBasedStateMachine):
 
     def launch(self, student: User, activity: Activity) -> bool:
         """Return True if a student gets in."""
-        self.moodle.is_down = False
+        self.recover()
         answer = self.campus.launch(self.moodle.claims(student, activity))
         if self.course in self.classes:
             self.known.opened.add(activity)
@@ -207,7 +229,7 @@ class RandomCourse(RuleBasedStateMachine):
             self.answer_question()
             assert self.launch(student, activity)
 
-    @rule(who=PLACES, what=PLACES, answer=PLACES, then=st.sampled_from(["", "lose_answer", "go_down", "restart"]))
+    @rule(who=PLACES, what=PLACES, answer=PLACES, then=st.sampled_from(FAULTS))
     def hand_in(self, who: int, what: int, answer: int = 0, then: str = "") -> None:
         student, (chapter, key) = pick(self.people, who), pick(WORK, what)
         if student not in self.known.students:
@@ -242,6 +264,8 @@ class RandomCourse(RuleBasedStateMachine):
     def leave_or_return(self, who: int, change: str = "unenroll") -> None:
         student = pick(self.people, who)
         if student.id in self.course.roles:
+            if change == "unenroll":
+                self.note_wiped(student)
             getattr(self.moodle, change)(self.course, student)
             self.doubtful.add(self.course)
         elif self.is_manual:
@@ -259,13 +283,13 @@ class RandomCourse(RuleBasedStateMachine):
         if self.is_manual:
             self.moodle.add_activity(self.course, self.tool, "Homework", f"{self.known.id}.{chapter}")
             return
-        self.moodle.is_down = False
+        self.recover()
         claims = self.moodle.deep_linking_claims(self.moodle.teacher, self.course, self.tool)
         page = self.campus.page(claims)
         if not page.offers("add"):
             self.answer_question()
             page = self.campus.page(claims)
-        assert "Hiding an activity in Moodle doesn’t hide its chapter" in page.text
+        assert f"Hiding an activity in {self.moodle.name} doesn’t hide its chapter" in page.text
         self.moodle.save_deep_link(self.course, self.tool, page.pick(chapter))
 
     @precondition(lambda self: 0 < len(self.activities) < 4)
@@ -280,31 +304,99 @@ class RandomCourse(RuleBasedStateMachine):
         self.doubtful.add(self.course)
 
     @precondition(lambda self: self.activities)
-    @rule(who=PLACES, where=PLACES, points=st.sampled_from([0.5, 1, None]))
-    def override_or_lock(self, who: int, where: int, points: float | None) -> None:
+    @rule(who=PLACES, where=PLACES, entry=st.sampled_from([0, 0.5, 2, "clear", "excuse"]), then=st.sampled_from(THEN))
+    def enter_grade(self, who: int, where: int, entry: float | str, then: str = "") -> None:
         student, column = pick(self.people, who), pick(self.columns, where)
         if student.id not in self.course.roles:
             return
-        if points is None:
-            self.moodle.lock(column, student)
+        cell, grade = (column, student.id), column.grades.get(student.id, Grade())
+        if not grade.is_overridden:
+            self.covered[cell] = grade.points
+        points = None if isinstance(entry, str) else entry
+        is_excused = entry == "excuse" and self.is_canvas
+        if is_excused:
+            self.moodle.excuse(column, student)
         else:
             self.moodle.override(column, student, points)
+        self.entries.pop(cell, None)
+        # No one can tell our own grade from the same one typed again.
+        if points is None or points != self.covered.get(cell):
+            self.entries[cell] = points, is_excused
+        self.reached["excused" if is_excused else "cleared" if points is None else "typed"] += 1
+        if then == "earn":
+            self.hand_in(who, what=3)
+        elif then == "deadline":
+            for chapter in CHAPTERS:
+                self.move_deadline(chapter, -1)
+
+    def note_wiped(self, *students: User) -> None:
+        """The platform is about to delete the grades of these students, or of all."""
+        users = [student.id for student in students or self.moodle.users.values()]
+        for cell in product(self.columns, users):
+            self.known.wiped.add(cell)
+            self.entries.pop(cell, None)
+
+    @precondition(lambda self: self.activities and not self.is_canvas)
+    @rule(who=PLACES, where=PLACES)
+    def lock(self, who: int, where: int) -> None:
+        student = pick(self.people, who)
+        if student.id in self.course.roles:
+            self.moodle.lock(pick(self.columns, where), student)
 
     @precondition(lambda self: self.activities)
     @rule(where=PLACES)
     def release_grades(self, where: int) -> None:
-        """Follow the report's advice: end the overrides and locks, and click "Check now"."""
-        for grade in pick(self.columns, where).grades.values():
+        """Follow the report's advice: end Moodle's overrides and locks, and have the changed grades replaced."""
+        column = pick(self.columns, where)
+        for user, grade in column.grades.items() if not self.is_canvas else ():
             if grade.is_overridden:
                 self.known.leftovers.append(grade)
             grade.is_locked = grade.is_overridden = False
-        self.known.ask("POST", "gradebook")
+            self.entries.pop((column, user), None)
+        self.become_quiet()
+
+        def changed() -> list[Json]:
+            differences = self.known.ask("GET", "gradebook")["differences"]
+            return [own for own in differences if own["release"] and own["column"] == self.moodle.urls.column(column)]
+
+        cells = [difference["release"] for difference in changed()]
+        for cell in cells:
+            self.entries.pop((column, cell["user"]), None)
+        self.known.ask("POST", "gradebook", {"cells": cells})
+        self.become_quiet()
+        assert not changed() or not column.is_published or column.is_scale
+        self.reached["replaced"] += len(cells)
+
+    @precondition(lambda self: self.activities and self.is_canvas)
+    @rule(where=PLACES)
+    def publish_or_unpublish(self, where: int) -> None:
+        column = pick(self.columns, where)
+        column.is_published = not column.is_published
+
+    @precondition(lambda self: self.activities and self.is_canvas)
+    @rule(where=PLACES)
+    def allow_one_attempt(self, where: int) -> None:
+        pick(self.columns, where).attempts_max = 1
+
+    @precondition(lambda self: self.activities and self.is_canvas)
+    @rule(who=PLACES, what=PLACES)
+    def conclude_for_a_while(self, who: int, what: int) -> None:
+        self.become_quiet()
+        self.hand_in(who, what)
+        self.course.is_concluded = True
+        self.wait(QUARTER_S)
+        self.known.ask("GET", "gradebook")
+        self.work()
+        report = self.known.ask("GET", "gradebook")
+        assert (report["status"], report["http_status"]) == ("unauthorized", 422)
+        self.course.is_concluded = False
+        self.reached["concluded"] += 1
 
     @rule(chapter=st.sampled_from(CHAPTERS), in_s=st.sampled_from([-1, HOUR_S, 7 * DAY_S]))
     def move_deadline(self, chapter: str, in_s: int) -> None:
         self.known.assign(chapter, in_s)
 
-    @precondition(lambda self: self.activities)
+    @precondition(lambda self: self.activities and not self.is_canvas)
     @rule(where=PLACES)
     def use_scale(self, where: int) -> None:
         column = pick(self.columns, where)
@@ -390,6 +482,7 @@ class RandomCourse(RuleBasedStateMachine):
         """End a term. Until the teacher's choice, no one gets in, and no grade comes back."""
         self.lift_restrictions(where=0)
         self.open_activity(0, 0)
+        self.columns[0].is_published = True
         # A reset only leaves a trace if a grade of ours had arrived. No one has locked or overridden this student's.
         latecomer = self.moodle.add_user(f"Latecomer {len(self.moodle.users)}")
         latecomer.id_number = f"S-{latecomer.id}"
@@ -399,6 +492,7 @@ class RandomCourse(RuleBasedStateMachine):
             self.move_deadline(chapter, -1)
         self.become_quiet()
 
+        self.note_wiped()
         later = datetime.fromisoformat(self.course.start or self.today) + timedelta(weeks=20)
         self.moodle.reset_course(self.course, later.isoformat() if moves_date else None, unenrolls)
         if removes_items:
@@ -420,14 +514,15 @@ class RandomCourse(RuleBasedStateMachine):
 
     @rule()
     def reset_grades_by_mistake(self) -> None:
-        """This can come at any moment. The grades must return, at the latest after the teacher's answer."""
+        """This can come at any moment. The grades return after the teacher's answer, or else they're listed."""
+        self.note_wiped()
         self.moodle.reset_course(self.course, unenroll=False)
         self.doubtful.add(self.course)
 
     def come_in_outage(self) -> None:
         """Moodle shows its pages, but its services don't answer."""
         self.are_services_down = True
-        with patch.object(self.moodle, "intercept", lambda: abort(503) if "services" in request.path else None):
+        with patch.object(self.moodle, "intercept", lambda: abort(503) if course_of(request.path) else None):
             self.newcomer_must_wait()
         self.are_services_down = False
 
@@ -450,6 +545,15 @@ class RandomCourse(RuleBasedStateMachine):
     @rule()
     def go_down(self) -> None:
         self.moodle.is_down = True
+
+    @rule(after=st.integers(0, 5))
+    def throttle(self, after: int = 3) -> None:
+        if self.is_canvas:
+            self.moodle.requests_left = after
+
+    def recover(self) -> None:
+        self.moodle.is_down = False
+        self.moodle.requests_left = math.inf
 
     @rule()
     def restart(self) -> None:
@@ -476,23 +580,26 @@ class RandomCourse(RuleBasedStateMachine):
         assert not missing & self.missing, "we still ask for a deleted column"
         self.missing |= missing
         for score in self.moodle.scores:
-            course = self.moodle.courses[score.path.split("/")[4]]
+            course = self.moodle.courses[course_of(score.path)]
             assert self.moodle.users[score.body["userId"]] in self.classes[course].students
+        for (column, user), entry in self.entries.items():
+            grade = column.grades[user]
+            assert (grade.points, grade.is_excused) == entry, f"user {user} in column {column.id} was overwritten"
 
     def settle(self) -> dict[Course, Json]:
         """Watch the results until nothing more happens, and return the reports. No one clicks "Check now"."""
-        for pause_s in (0, 3, 3, 3, 10, 60, *[QUARTER_S, 3] * 3):
+        for pause_s in (0, 3, 3, 3, 10, 60, *[QUARTER_S, 3, 3] * 3):
             self.wait(pause_s)
             reports = {course: known.ask("GET", "gradebook") for course, known in self.classes.items()}
             self.work()
-            is_waiting = any(report["is_checking"] or report["status"] == "unreachable" for report in reports.values())
+            is_waiting = any(report["is_checking"] or report["status"] in PAUSED for report in reports.values())
             if pause_s and not is_waiting and not self.moodle.exchanges:
                 return reports
         raise AssertionError(f"it never gets quiet: {self.moodle.exchanges}")
 
     @rule()
     def become_quiet(self) -> None:
-        self.moodle.is_down = False
+        self.recover()
         self.wait(QUARTER_S)
         reports = self.settle()
         if reports[self.course]["status"] == "new_term":
@@ -508,7 +615,7 @@ class RandomCourse(RuleBasedStateMachine):
     @precondition(lambda self: self.campus.now_s - self.active_s < 7 * DAY_S and self.course not in self.doubtful)
     @rule()
     def grades_arrive_while_no_one_looks(self) -> None:
-        self.moodle.is_down = False
+        self.recover()
         for pause_s in (2 * DAY_S, QUARTER_S, QUARTER_S):
             self.wait(pause_s)
             self.work()
@@ -526,17 +633,18 @@ class RandomCourse(RuleBasedStateMachine):
 
 @pytest.mark.release("random-runs")
 @pytest.mark.hypothesis
-def test_random_courses_get_our_grades_or_a_reason() -> None:
+@pytest.mark.parametrize("platform", [Moodle, Canvas])
+def test_random_courses_get_our_grades_or_a_reason(platform: type[Moodle]) -> None:
     reached = Counter[str]()
     # A history takes a few seconds, so shrinking one would outlast the time limit.
     fewer = settings(
-        max_examples=settings().max_examples // 10,
+        max_examples=settings().max_examples // 15,
         stateful_step_count=25,
         phases=[Phase.reuse, Phase.generate],
         report_multiple_bugs=False,
         suppress_health_check=list(HealthCheck),
     )
-    run_state_machine_as_test(lambda: RandomCourse(reached), settings=fewer)
+    run_state_machine_as_test(lambda: RandomCourse(reached, platform), settings=fewer)
     print(dict(sorted(reached.items())))
 
 
@@ -562,8 +670,8 @@ def test_a_year_in_which_everything_happens() -> None:
         course.grades_arrive_while_no_one_looks()
 
         course.open_activity(who=0, where=2)
-        course.override_or_lock(who=0, where=0, points=0.5)
-        course.override_or_lock(who=2, where=0, points=None)
+        course.enter_grade(who=0, where=0, entry=0.5)
+        course.lock(who=2, where=0)
         course.leave_or_return(who=1)
         course.move_deadline("replication", -1)
         course.become_quiet()
@@ -583,7 +691,7 @@ def test_a_year_in_which_everything_happens() -> None:
         course.reinstall_tool("go_on")
         course.teardown()
 
-    cells = {"points", "zero", "empty", "hidden", "overridden", "locked", "refused"}
+    cells = {"points", "zero", "empty", "hidden", "changed", "locked", "refused"}
     faults = {"lost answer", "status 400", "status 409", "status 500", "status 503"}
     changes = {"two_columns", "no_column", "reset, same date", "reset, new date", "reset, new columns"}
     assert not (cells | faults | changes) - set(+course.reached)
@@ -615,15 +723,27 @@ def test_a_term_with_groups_dates_a_hidden_activity_and_a_scale() -> None:
 
 
 @pytest.mark.slow
-def test_a_grade_arrives_if_the_server_restarts_right_after_its_student_is_back() -> None:
-    """A manual tool has no member list."""
-    course = RandomCourse(Counter())
+def test_a_term_on_canvas() -> None:
+    course = RandomCourse(Counter(), Canvas)
     with course.exits:
-        course.begin(is_manual=True)
+        course.begin(is_manual=False, page_size=2)
+        course.allow_one_attempt(where=0)
+        course.publish_or_unpublish(where=1)
+        course.open_activity(who=2, where=0)
+        course.hand_in(who=1, what=2)
         course.become_quiet()
-        course.leave_or_return(who=1)
-        course.hand_in(who=1, what=0)
-        course.become_quiet()
-        course.leave_or_return(who=1)
+
+        course.enter_grade(who=0, where=0, entry=0.5, then="earn")
+        course.hand_in(who=1, what=3, then="throttle")
+        course.work()
+        course.publish_or_unpublish(where=1)
+        course.conclude_for_a_while(who=1, what=1)
+        course.enter_grade(who=1, where=0, entry="clear")
+        course.enter_grade(who=2, where=0, entry="excuse", then="deadline")
         course.restart()
         course.become_quiet()
+        course.release_grades(where=0)
+        course.teardown()
+
+    expected = {"points", "zero", "changed", "closed column", "replaced", "concluded", "status 403", "status 422"}
+    assert not expected - set(+course.reached)

@@ -246,6 +246,21 @@ def test_a_configuration_must_be_its_issuers(worker: Worker, odd: OddPlatform, m
     assert moodle.exchanges == []
 
 
+def test_an_issuer_can_have_its_endpoints_on_another_host(
+    worker: Worker, odd: OddPlatform, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Hosted Canvas has a school's endpoint for registrations on that school's host."""
+    certificate = make_ssl_devcert(str(tmp_path / "school"), host="localhost")
+    monkeypatch.setenv("REQUESTS_CA_BUNDLE", certificate[0])
+    with closing(OddPlatform(certificate)) as school:
+        odd.configuration["registration_endpoint"] = f"{school.url}/register"
+        assert worker.get(odd.registration_url(worker.invite())).status_code == 200
+    [platform] = worker.platforms.all
+    assert worker.platforms.origins(platform) == {odd.url, school.url}
+    worker.run("remove", platform.issuer, platform.client_id, "--yes")
+    assert worker.platforms.origins(platform) == {odd.url}
+
+
 def test_a_bad_answer_registers_nothing(worker: Worker, odd: OddPlatform, moodle: Moodle) -> None:
     url = odd.registration_url(worker.invite())
     bomb = gzip.compress(b" " * (outgoing.ANSWER_BYTES_MAX + 1))

@@ -42,7 +42,7 @@ def book() -> Gradebook:
         ([f"{LIS}membership#Learner", f"{LIS}institution/person#Instructor"], "learner"),
         ([f"{LIS}membership/Learner#Instructor"], "learner"),
         ([f"{LIS}membership#Instructor", f"{LIS}institution/person#Learner"], "teacher"),
-        ([f"{LIS}system/person#Administrator"], "teacher"),
+        ([f"{LIS}system/person#Administrator"], "other"),
         ([f"{LIS}membership/Instructor#TeachingAssistant"], "other"),
         ([f"{LIS}membership#Mentor", f"{LIS}institution/person#Instructor"], "other"),
         ([f"{LIS}institution/person#Learner"], "other"),

@@ -386,11 +386,12 @@ class PlatformUser(Struct, frozen=True):
 
 
 class PlatformServices(Struct, frozen=True):
-    """The URLs of a course's columns and of its members, and the scopes that we have for grades."""
+    """The URLs of a course's columns and of its members, our scopes for grades, and the ``product``, as in "Canvas"."""
 
     line_items: str | None = None
     members: str | None = None
     scopes: tuple[str, ...] = ()
+    product: str = ""
 
 
 class PlatformConnected(_Event, frozen=True):
@@ -534,8 +535,26 @@ class Score(Struct, frozen=True, gc=False):
     submitted_ms: int | None = None
 
 
+class GradeOffered(_Event, frozen=True):
+    """We're about to send a score. After a crash, only this says that the grade may be ours."""
+
+    member: str
+    user: str
+    line_item: str
+    score: Score
+
+
+class GradeReleased(_Event, frozen=True):
+    """A teacher lets us replace the grade that someone else has left in a cell. None: they've cleared it."""
+
+    member: str
+    user: str
+    line_item: str
+    found: float | None
+
+
 class GradeSent(_Event, frozen=True):
-    """The platform has accepted a ``Score``."""
+    """The platform has accepted a ``Score`` for a column with this maximum, if we know that."""
 
     member: str
     user: str
@@ -543,6 +562,7 @@ class GradeSent(_Event, frozen=True):
     points: int | None
     points_max: int
     submitted_ms: int | None = None
+    column_max: float | None = None
 
 
 class ScoreRefusal(Struct, frozen=True, gc=False):
@@ -579,7 +599,7 @@ Event: TypeAlias = (
     | PlatformConnected | PlatformDisconnected | CourseDescribed | Launched
     | ColumnFound | ColumnRead | ColumnCeded | ActivityFound | ActivityDescribed | AccessChanged | ChapterPicked
     | NewTermSuspected | ChapterAliased | TeacherLinked | MemberLinked | MemberListed | StaffSeen
-    | GradeSent | GradeRefused
+    | GradeOffered | GradeSent | GradeRefused | GradeReleased
 )  # fmt: skip
 
 _DECODER = msgspec.json.Decoder(Event)

@@ -33,7 +33,7 @@ _POLL_BYTES = 560
 _PREDICTION_BYTES = 300
 _LECTURE_BYTES = 500
 _HAND_IN_BYTES = 300
-_DELIVERY_BYTES = 390
+_DELIVERY_BYTES = 590
 _ACCESS_BYTES = 290
 # An entry of a dictionary or a set, or a number in a list.
 _ENTRY_BYTES = 40
@@ -79,8 +79,8 @@ def added_bytes(state: ClassState, event: Event) -> int:
             return size_of(stage)
         case events.LateWorkCounted(receipts=receipts):
             return size_of(event) + 2 * _ENTRY_BYTES * len(receipts)
-        case events.GradeSent(_, user, line_item) | events.GradeRefused(_, user, line_item):
-            return 0 if (user, line_item) in state.grades.deliveries else _DELIVERY_BYTES + size_of(user)
+        case events.GradeOffered() | events.GradeSent() | events.GradeRefused() | events.GradeReleased():
+            return 0 if (event.user, event.line_item) in state.grades.own else _DELIVERY_BYTES + size_of(event.user)
         case events.AccessChanged(_, user, resource_link):
             return 0 if user in state.platform.access.get(resource_link, ()) else _ACCESS_BYTES + size_of(user)
         case events.ActivityDescribed(resource_link):

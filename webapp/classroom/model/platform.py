@@ -5,6 +5,7 @@ teacher's own chapter needs the ID of the class for which the activity was made.
 """
 
 from collections.abc import Iterable
+from urllib.parse import urlsplit
 
 from msgspec import Struct, structs
 
@@ -21,6 +22,19 @@ from webapp.classroom.model.events import (
 
 # Each copy of a copy adds one to each chapter.
 ALIASES_MAX = 100
+
+# Until version 4.0, a class didn't log its platform's product. The addresses of these two give them away.
+_PRODUCTS_BY_PATH = {"/mod/lti/services.php/": "Moodle", "/api/lti/courses/": "Canvas"}
+
+
+def product_of(url: str) -> str:
+    """Return the name of the product that has a service at this URL, or ""."""
+    return next((product for path, product in _PRODUCTS_BY_PATH.items() if path in url), "")
+
+
+def name_of_platform(course: PlatformCourse, product: str) -> str:
+    """Return what people call a course's platform: its product, or else its host."""
+    return product or urlsplit(course.issuer).netloc or course.issuer
 
 
 class ActivityAccess(Struct, frozen=True, gc=False):
@@ -71,6 +85,15 @@ class PlatformConnection:
         self.aliases: dict[str, str] = {}
         # The users who have proved that they teach this class.
         self.teachers: set[PlatformUser] = set()
+
+    @property
+    def product(self) -> str:
+        return self.services.product or product_of(self.services.line_items or next(iter(self.columns), ""))
+
+    @property
+    def name(self) -> str:
+        """What people call the platform, or "" if the class never had one."""
+        return name_of_platform(self.last_course, self.product) if self.last_course else ""
 
     def chapter_of(self, class_id: str, reference: str) -> str | None:
         """Return the chapter that a reference means in this class, which has this ID. Return None if it has none."""

@@ -5,9 +5,10 @@ from pathlib import Path
 import msgspec
 from flask import request
 from itsdangerous import URLSafeTimedSerializer
+from msgspec import Struct
 from werkzeug.wrappers import Response
 
-from webapp.assignments.answers import GradebookReport
+from webapp.assignments.answers import GradebookReport, ReleasedCell
 from webapp.classroom.model.events import PlatformConnected, snake_case
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import allowed
@@ -20,8 +21,12 @@ from webapp.rooms.registry import Rooms
 from webapp.server.endpoints import Cost, costs
 from webapp.server.http import responses
 from webapp.server.http.responses import JsonResponse
-from webapp.server.site import Site, site
+from webapp.server.site import Site, body, site
 from webapp.store.platform_store import PlatformStore
+
+
+class ReleasedCells(Struct, frozen=True):
+    cells: list[ReleasedCell]
 
 
 def set_up(site: Site, path: Path | None) -> None:
@@ -56,9 +61,14 @@ def jwks() -> Response:
 @blueprint.route("/classes/<class_id>/gradebook", methods=["GET", "POST"])
 @costs(Cost.LONG)
 def gradebook(class_id: str) -> JsonResponse[GradebookReport]:
-    """Return how the platform's gradebook differs from the results. A POST checks it again, in the background."""
+    """Return how the platform's gradebook differs from the results. A POST checks it again, in the background.
+
+    Its body can name ``cells`` that someone else has changed, as the report has them. They then get our scores.
+    """
     allowed(class_id, "manage")
     reconciler = site()[Reconciler]
     if request.method == "POST":
+        if request.content_length:
+            reconciler.release(class_id, body(ReleasedCells).cells)
         reconciler.check_now(class_id)
     return responses.large_json(reconciler.report(class_id, site()[Rooms].yield_control))

@@ -30,12 +30,12 @@ def check_for_teacher(class_id: str) -> None:
     """Read the course, because a teacher may just have changed it."""
     if not connections.state_of(class_id).platform.new_term_sign:
         with suppress(Unavailable):
-            site()[Readings].new(class_id, WAIT_S)
+            site()[Readings].new(class_id, WAIT_S, may_be_partial=True)
     _assign_saved(class_id)
 
 
 def check_for_student(class_id: str, launch: Launch) -> Reading | None:
-    """Return a recent reading, unless the launch needs none or the platform fails.
+    """Return a reading that says who can open what, unless the launch needs none or the platform fails.
 
     While a deadline is still ahead, an outage keeps no one out. Grades are only sent after another reading.
 
@@ -65,6 +65,9 @@ def check_for_student(class_id: str, launch: Launch) -> Reading | None:
         if is_down and terms.is_over(state, classes.wall_ms()):
             raise Refused("platform_unavailable")
     _assign_saved(class_id)
+    if reading and reading.is_partial:
+        latest = site()[Readings].latest(state)
+        return latest.reading if latest else None
     return reading
 
 
@@ -76,7 +79,7 @@ def _recent_reading(class_id: str, user: str, wait_s: float) -> Reading:
         # They may have been enrolled since.
         return is_fresh and snapshot.reading.is_enrolled(user) is not False
 
-    return site()[Readings].recent(class_id, is_enough, wait_s).reading
+    return site()[Readings].recent(class_id, is_enough, wait_s, may_be_partial=True).reading
 
 
 def _assign_saved(class_id: str) -> None:

@@ -134,6 +134,7 @@ def note_launch(class_id: str, launch: Launch) -> str | None:
             launch.grades.lineitems or platform.services.line_items,
             launch.roster.context_memberships_url or platform.services.members,
             tuple(sorted(launch.grades.scope)) or platform.services.scopes,
+            launch.product or platform.services.product,
         )
         if (title_of(launch), services, start_ms) != (platform.title, platform.services, platform.start_ms):
             news.append(events.CourseDescribed(title_of(launch), services, start_ms))

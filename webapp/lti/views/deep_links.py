@@ -44,7 +44,7 @@ def settings_of(launch: Launch) -> DeepLinkSettings:
 
 def chapters_with_column(class_id: str, state: ClassState) -> set[str | None]:
     """Return the chapters that are in the platform's gradebook. A teacher's launch has just read that."""
-    snapshot = site()[Readings].latest(state)
+    snapshot = site()[Readings].latest_for_launch(state)
     return set(columns_by_chapter(class_id, state, snapshot.reading if snapshot else without_reading(state)))
 
 

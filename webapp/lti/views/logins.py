@@ -39,10 +39,10 @@ def login() -> Response | str:
         return pages.with_cookie(redirect(onward, 303), f"lti-{nonce}", nonce)
 
     security.allow_any_frame()
-    is_platforms_form = platform.auth_login_url.startswith(f"{request.origin}/")
+    is_platforms_form = request.origin in site()[Platforms].origins(platform)
     if is_platforms_form or not request.referrer:
         return redirect(onward, 303)
-    # Canvas and Open edX show courses on hosts that their registrations don't name. Only the browser knows those.
+    # A platform may show its courses on a host that no launch has named yet. Only the browser knows which.
     again = "?" + urlencode(hints | {"iss": platform.issuer, "client_id": platform.client_id})
     return responses.page("lti/login", {"platforms": pages.platform_urls()}, onward=onward, again=again)
 
@@ -83,6 +83,8 @@ def accept() -> Launch:
     launch = verified()
     # Only now, so that a stranger can't make us store anything.
     spend(launch.nonce)
+    platforms = site()[Platforms]
+    platforms.add_origins(platforms.find(launch.course.issuer, launch.course.client_id), launch.origins)
     pages.allow_frames(*launch.origins)
     return launch
 

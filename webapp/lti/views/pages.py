@@ -46,9 +46,9 @@ def allow_frames(*urls: str) -> None:
 
 
 def platform_urls() -> list[str]:
-    """Return a URL on each site that belongs to a registered platform."""
-    urls = (url for platform in site()[Platforms].all for url in (platform.issuer, platform.auth_login_url))
-    return [url for url in urls if url.startswith(("http://", "https://"))]
+    """Return the sites that belong to registered platforms."""
+    platforms = site()[Platforms]
+    return sorted({origin for platform in platforms.all for origin in platforms.origins(platform)})
 
 
 def keep_opener(response: Response) -> Response:

@@ -23,7 +23,7 @@ from webapp.lti import invitations
 from webapp.lti.launches import SCORE_SCOPE, Id, Url
 from webapp.lti.outgoing import failure_reason, is_same_origin, platform_session
 from webapp.lti.platforms import Platform, Platforms
-from webapp.lti.services import MEMBERS_SCOPE
+from webapp.lti.services import MEMBERS_SCOPE, RESULTS_SCOPE
 from webapp.lti.views import pages
 from webapp.server.http import responses
 from webapp.server.http.security import address, allow_any_frame
@@ -33,15 +33,18 @@ from webapp.server.site import site
 from webapp.store.platform_store import PlatformStore
 
 _TOOL_CONFIGURATION = "https://purl.imsglobal.org/spec/lti-tool-configuration"
+_DEEP_LINK = "LtiDeepLinkingRequest"
 _SCOPES = (
     "https://purl.imsglobal.org/spec/lti-ags/scope/lineitem",
     "https://purl.imsglobal.org/spec/lti-ags/scope/lineitem.readonly",
-    "https://purl.imsglobal.org/spec/lti-ags/scope/result.readonly",
+    RESULTS_SCOPE,
     SCORE_SCOPE,
     MEMBERS_SCOPE,
 )
 # With these, a launch shows that its course was copied or reset.
 _CUSTOM_PARAMETERS = {"context_history": "$Context.id.history", "course_start": "$CourseSection.timeFrame.begin"}
+# The places in which teachers can pick chapters. By default, Canvas only offers a tool in modules.
+_PLACEMENTS = ("assignment_selection", "link_selection")
 
 _log = logging.getLogger(__name__)
 
@@ -69,13 +72,31 @@ def _read_invitation(store: PlatformStore) -> tuple[str, int]:
 # The exchange with the platform
 
 
+class _Message(Struct, frozen=True):
+    type: str = ""
+    placements: tuple[str, ...] = ()
+
+
+class _LtiConfiguration(Struct, frozen=True):
+    product_family_code: str = ""
+    # Older versions of Moodle only list their names.
+    messages_supported: tuple[_Message | str, ...] = ()
+
+    @property
+    def placements(self) -> list[str]:
+        """Those of ours that it supports. A name can come as a URL."""
+        messages = (message for message in self.messages_supported if isinstance(message, _Message))
+        offered = (place for message in messages if message.type == _DEEP_LINK for place in message.placements)
+        return [place for place in offered if place.rpartition("/")[2] in _PLACEMENTS]
+
+
 class _OpenIdConfiguration(Struct, frozen=True):
     issuer: Id
     authorization_endpoint: Url
     registration_endpoint: Url
     token_endpoint: Url
     jwks_uri: Url
-    lti: dict[str, Any] = field(name="https://purl.imsglobal.org/spec/lti-platform-configuration")
+    lti: _LtiConfiguration = field(name="https://purl.imsglobal.org/spec/lti-platform-configuration")
     authorization_server: Id | None = None
 
 
@@ -96,11 +117,12 @@ def _check_issuer_and_endpoints(url: str, configuration: _OpenIdConfiguration) -
     path = parse_url(requests.utils.requote_uri(url)).path or ""
     is_plain = configuration.issuer.isprintable() and not (issuer.auth or issuer.query or issuer.fragment)
     is_from_issuer = is_same_origin(url, configuration.issuer) and path.startswith(folder)
-    if not (is_plain and is_from_issuer and is_same_origin(url, configuration.registration_endpoint)):
+    if not (is_plain and is_from_issuer):
         raise Refused("registration_other_issuer")
 
-    # The standard lets these be on other servers.
-    for endpoint in (configuration.authorization_endpoint, configuration.token_endpoint, configuration.jwks_uri):
+    # The issuer vouches for these, so they can be on other servers. Hosted Canvas has three.
+    for_launches = configuration.authorization_endpoint, configuration.token_endpoint, configuration.jwks_uri
+    for endpoint in (configuration.registration_endpoint, *for_launches):
         if parse_url(endpoint).scheme != "https" and not is_same_origin(url, endpoint):
             raise Refused("registration_needs_https")
 
@@ -109,6 +131,7 @@ class _Registration(DynamicRegistration):
     """The registration that the current request asks for. ``register`` returns a Platform."""
 
     client_name = "Quorumscope"
+    configuration: _OpenIdConfiguration
 
     def get_request_session(self) -> requests.Session:
         return platform_session()
@@ -125,7 +148,8 @@ class _Registration(DynamicRegistration):
         if urlsplit(url).scheme not in ("https", urlsplit(self.get_target_link_uri()).scheme):
             raise Refused("registration_needs_https")
         configuration = super().get_openid_configuration()
-        _check_issuer_and_endpoints(url, msgspec.convert(configuration, _OpenIdConfiguration))
+        self.configuration = msgspec.convert(configuration, _OpenIdConfiguration)
+        _check_issuer_and_endpoints(url, self.configuration)
         return configuration
 
     def get_description(self) -> str:
@@ -155,8 +179,11 @@ class _Registration(DynamicRegistration):
     def get_claims(self) -> list[str]:
         return ["iss", "sub", "name"]
 
-    def get_messages(self) -> list[dict[str, str]]:
-        return [{"type": "LtiDeepLinkingRequest", "target_link_uri": self.get_target_link_uri()}]
+    def get_messages(self) -> list[dict[str, Any]]:
+        message: dict[str, Any] = {"type": _DEEP_LINK, "target_link_uri": self.get_target_link_uri()}
+        if placements := self.configuration.lti.placements:
+            message["placements"] = placements
+        return [message]
 
     def lti_registration_data(self) -> dict[str, Any]:
         registration = super().lti_registration_data()
@@ -168,7 +195,7 @@ class _Registration(DynamicRegistration):
     def complete_registration(
         self, openid_configuration: dict[str, Any], openid_registration: dict[str, Any]
     ) -> Platform:
-        configuration = msgspec.convert(openid_configuration, _OpenIdConfiguration)
+        configuration = self.configuration
         client = msgspec.convert(openid_registration, _RegisteredClient)
         if not client.client_id.isprintable():
             raise ValueError("the client ID would end up in an operator's terminal")
@@ -184,13 +211,14 @@ class _Registration(DynamicRegistration):
         return msgspec.convert(fields, Platform)
 
 
-def _exchange_settings() -> Platform:
+def _exchange_settings() -> tuple[Platform, _OpenIdConfiguration]:
+    registration = _Registration()
     try:
-        platform: Any = _Registration().register()
+        platform: Any = registration.register()
     except (requests.RequestException, LtiException, ValueError, TypeError, RecursionError, AssertionError) as error:
         # The library checks answers with assert.
         raise Refused("registration_failed", reason=failure_reason(error)) from None
-    return platform
+    return platform, registration.configuration
 
 
 # The page
@@ -213,15 +241,16 @@ def register() -> str:
     if not store.spend(invitation_id, left_s):
         raise Refused("registration_not_invited")
     try:
-        platform = _exchange_settings()
+        platform, configuration = _exchange_settings()
         site()[Platforms].add(platform)
+        site()[Platforms].add_origins(platform, [configuration.registration_endpoint])
     except Exception:
         store.refund(invitation_id)
         raise
     emit(_log, "platform_registered", issuer=platform.issuer, client_id=platform.client_id)
     # This page is a receipt, and a GET request doesn't wait for the disk otherwise.
     site().disk.wait()
-    return _page("registered")
+    return _page("registered", product=configuration.lti.product_family_code.lower())
 
 
 @blueprint.errorhandler(Refused)

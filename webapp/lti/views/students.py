@@ -14,7 +14,7 @@ from webapp.classroom.views import chapter_title, class_page, item_title
 from webapp.i18n.languages import current_language, site_root
 from webapp.lti import activities, roster
 from webapp.lti.comparison import Reading
-from webapp.lti.launches import Launch
+from webapp.lti.launches import STAFF_ROLES, Launch, course_roles
 from webapp.lti.platforms import refused_launch
 from webapp.lti.views import connections, logins, pages
 from webapp.lti.views.pages import blueprint
@@ -73,9 +73,10 @@ def frame(class_id: str) -> str:
 
 
 def note_staff(class_id: str, launch: Launch) -> None:
-    """Remember that a launch's user isn't a student, even if they switch to that role."""
-    with connections.changing(class_id) as state:
-        site()[Classes].record(class_id, "class", roster.staff_events(state, launch.sub))
+    """If a launch's user works for the course, remember that they're no student, even if they switch roles."""
+    if STAFF_ROLES & course_roles(launch.roles):
+        with connections.changing(class_id) as state:
+            site()[Classes].record(class_id, "class", roster.staff_events(state, launch.sub))
 
 
 def preview(class_id: str, launch: Launch, chapter: str) -> Response:

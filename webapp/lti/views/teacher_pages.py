@@ -11,6 +11,7 @@ from werkzeug.wrappers import Response
 from webapp.assignments import results
 from webapp.classroom.model.chapters import chapter_number
 from webapp.classroom.model.commands import TITLE_MAX
+from webapp.classroom.model.platform import name_of_platform
 from webapp.classroom.model.state import ClassState
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import chapter_title, item_title
@@ -70,12 +71,19 @@ def render(name: str, visit: Visit, **values: Any) -> Response:
         problem=g.get("lti_problem", ""),
         is_unsaved=g.get("lti_is_unsaved", False),
         course_title=visit.connection.title,
+        platform=_platform_name(visit),
         title_max=TITLE_MAX,
         now_ms=now_ms,
         default_due_ms=max(now_ms, visit.connection.start_ms or 0) + terms.WEEK_MS,
         **values,
     )
     return pages.keep_opener(make_response(page))
+
+
+def _platform_name(visit: Visit) -> str:
+    if visit.launch is None and visit.class_id:
+        return state_of(visit.class_id).platform.name
+    return name_of_platform(visit.connection.course, visit.launch.product if visit.launch else "")
 
 
 def class_link(class_id: str, token: str) -> str:
@@ -89,7 +97,7 @@ def home(visit: Visit) -> Response:
         return choice(visit)
     state = state_of(class_id)
     link = class_link(class_id, visit.token_for(class_id))
-    snapshot = site()[Readings].latest(state)
+    snapshot = site()[Readings].latest_for_launch(state)
     common = {
         "class_id": class_id,
         "class_title": state.title,
@@ -104,7 +112,7 @@ def home(visit: Visit) -> Response:
 def _says_who_can_open(reading: Reading) -> bool:
     """Return True if a platform lists its members, and hasn't refused that for any activity."""
     links = {str(column.resource_link_id) for column in reading.columns}
-    return reading.learners is not None and links <= reading.excluded.keys()
+    return reading.learners is not None and (reading.is_partial or links <= reading.excluded.keys())
 
 
 def choice(visit: Visit, preferred: str = "") -> Response:
