@@ -16,7 +16,7 @@ jobs:
     outputs:
       jobs: ${{ steps.list.outputs.jobs }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - id: list
         run: >
           python3 -c 'import json, sys; from tests.release.jobs import JOBS;
@@ -36,7 +36,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       # One test sets up a Debian machine, and clones this checkout into it.
       - run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
       - run: sudo git config --system --add safe.directory '*'
@@ -44,7 +44,7 @@ jobs:
         env:
           JOBS: ${{ matrix.job }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.job }}
           path: dist/test-release

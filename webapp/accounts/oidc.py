@@ -1,6 +1,6 @@
 """Sign in with an OpenID provider (OpenID Connect, authorization code flow with PKCE), using Authlib."""
 
-import logging
+import json
 from typing import Any
 
 from authlib.common.errors import AuthlibBaseError
@@ -18,7 +18,11 @@ TIMEOUT_S = 10
 
 _STATES = "_state_"
 
-_log = logging.getLogger(__name__)
+# Claims that confirm an e-mail address: the standard one, and Microsoft Entra's. Some providers send them as text.
+_CONFIRMATIONS = ("email_verified", "xms_edov")
+_TRUE = ("true", "1")
+
+_GOOGLE = "https://accounts.google.com"
 
 # Only accept asymmetric signatures, which the site checks with the provider's public key.
 _ASYMMETRIC = ("RS", "PS", "ES", "Ed")
@@ -56,7 +60,7 @@ class Provider:
         """Return the issuer, subject, and name of a user who returns from the provider.
 
         Raises:
-            Refused: provider_refused, provider_unavailable, or user_not_allowed.
+            Refused: provider_refused, provider_unavailable, or user_not_allowed. Its ``reason`` is for the log.
         """
         try:
             metadata = self._check_metadata()
@@ -76,9 +80,9 @@ class Provider:
         claims: dict[str, Any] = token.get("userinfo") or {}
         subject = claims.get("sub")
         if not subject or not isinstance(subject, str):
-            raise Refused("provider_refused")
-        if not is_allowed(claims, self._settings.allowed_domain, self._settings.allowed_claim):
-            raise Refused("user_not_allowed")
+            raise Refused("provider_refused", reason="the ID token has no claim sub")
+        if reason := why_not_allowed(claims, self._settings.allowed_domain, self._settings.allowed_claim):
+            raise Refused("user_not_allowed", reason=reason)
         names = (claims.get(claim) for claim in ("preferred_username", "name", "email"))
         name = next((name for name in names if isinstance(name, str) and name.strip()), subject)
         return str(metadata["issuer"]), subject, name
@@ -96,30 +100,52 @@ class Provider:
         return metadata
 
 
-def is_allowed(claims: dict[str, Any], domain: str | None, claim: str | None) -> bool:
-    """Return True if the claims of an ID token meet the site's conditions.
+def why_not_allowed(claims: dict[str, Any], domain: str | None, claim: str | None) -> str | None:
+    """Return which of the site's conditions an ID token doesn't meet, if any. That's for the log, so it names no one.
 
     Args:
         domain: Only accept people with a confirmed e-mail address in this domain.
         claim: Only accept people whose ID token has this claim, such as ``groups=teachers``.
     """
-    if domain is not None:
-        # Without a check by the provider, anyone could enter an address of this domain. Some send the text "true".
-        is_verified = claims.get("email_verified") in (True, "true")
-        email_domain = str(claims.get("email")).rpartition("@")[2]
-        if not is_verified or email_domain.lower() != domain.lower():
-            return False
+    if domain is not None and (reason := _why_not_in_domain(claims, domain.lower())):
+        return reason
     if claim is not None:
         name, _, required = claim.partition("=")
-        claimed = claims.get(name)
-        return required in claimed if isinstance(claimed, list) else required == claimed
-    return True
+        if name not in claims:
+            return f"the ID token has no claim {name}"
+        values = claims[name] if isinstance(claims[name], list) else [claims[name]]
+        if required not in map(_as_text, values):
+            return f"the claim {name} doesn't have the value {required}"
+    return None
+
+
+def _why_not_in_domain(claims: dict[str, Any], domain: str) -> str | None:
+    email = claims.get("email")
+    if not isinstance(email, str):
+        return "the ID token has no claim email"
+    if not email.lower().endswith(f"@{domain}"):
+        return f"the claim email isn't in {domain}"
+    # Without a check by the provider, anyone could enter an address of this domain.
+    confirmations = [name for name in _CONFIRMATIONS if name in claims]
+    if not confirmations:
+        return f"the ID token has neither {' nor '.join(_CONFIRMATIONS)}"
+    for name in confirmations:
+        if _as_text(claims[name]).lower() not in _TRUE:
+            return f"the claim {name} isn't true"
+    # A private Google account can have a confirmed address in any domain, and keeps it after leaving the school.
+    if claims.get("iss") == _GOOGLE and _as_text(claims.get("hd")).lower() != domain:
+        return f"the claim hd isn't {domain}, so that organization doesn't manage this Google account"
+    return None
+
+
+def _as_text(value: object) -> str:
+    """Return a claim's value as it's written in a setting, such as ``true`` or ``0``."""
+    return value if isinstance(value, str) else json.dumps(value)
 
 
 def _refused(code: str, error: Exception) -> Refused:
-    # Log at most 200 characters: anyone can make up a link with an error message.
-    _log.warning("signing in with the OpenID provider failed: %s: %.200r", type(error).__name__, str(error))
-    return Refused(code)
+    # Keep at most 200 characters: anyone can make up a link with an error message.
+    return Refused(code, reason=f"{type(error).__name__}: {str(error)[:200]!r}")
 
 
 def forget_states() -> None:

@@ -5,6 +5,7 @@ the account pages get one.
 """
 
 import hmac
+import logging
 import secrets
 import time
 from collections.abc import Callable
@@ -23,6 +24,7 @@ from webapp.accounts.passwords import PASSWORD_MAX, PASSWORD_MIN
 from webapp.i18n.catalog import sentence
 from webapp.i18n.languages import current_language
 from webapp.rooms.registry import Rooms
+from webapp.server import logs
 from webapp.server.feature import Feature
 from webapp.server.http import responses
 from webapp.server.http.responses import JsonResponse, page
@@ -52,6 +54,8 @@ _REMEMBER = "remember"
 _INVITATION = "invitation"
 
 View: TypeAlias = Callable[[], AnyResponse]
+
+_log = logging.getLogger(__name__)
 
 feature = Feature("accounts")
 # Only for sites with accounts. People sign in either with a password or with an OpenID provider.
@@ -394,6 +398,7 @@ def callback() -> AnyResponse:
 
 @provider_pages.errorhandler(Refused)
 def refused(error: Refused) -> AnyResponse:
+    logs.emit(_log, "sign_in_refused", logging.WARNING, code=error.code, reason=error.facts.get("reason", ""))
     if error.code == "not_invited":
         # While one is stored, the page doesn't take another.
         session.pop(_INVITATION, None)

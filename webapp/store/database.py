@@ -18,6 +18,7 @@ from sqlalchemy.exc import DBAPIError, InterfaceError, SQLAlchemyError
 from sqlalchemy.pool import StaticPool
 
 from webapp.store.log_store import DiskFull, StoreFailed
+from webapp.store.postgresql_address import check_options, connect_arguments
 from webapp.store.write_ahead_log import WriteAheadLog
 
 # If a database doesn't answer for this long, it counts as gone. It cancels slow statements itself before that.
@@ -42,6 +43,8 @@ _PRAGMAS = (
     # Overwrite deleted data in the file.
     "secure_delete = ON",
 )
+
+_NO_TLS = "the database doesn't offer TLS, which its address asks for"
 
 # Calls a function that blocks, and returns its result. A server does that in another thread.
 Offload: TypeAlias = Callable[[Callable[[], Any]], Any]
@@ -76,6 +79,9 @@ class Database:
         """
         try:
             self.url = make_url(url)
+            # SQLAlchemy drops an option without a value, so look at the text.
+            if isinstance(url, str) and self.url.drivername != "sqlite":
+                check_options(url)
         except SQLAlchemyError, ValueError:
             # Don't show the URL, because it may contain a password.
             raise StoreFailed("the database's address cannot be read") from None
@@ -116,6 +122,8 @@ class Database:
             raise _failure(error) from error
         except SQLAlchemyError as error:
             raise StoreFailed(type(error).__name__) from error
+        except ssl.SSLCertVerificationError as error:
+            raise StoreFailed(f"the database's certificate isn't trusted: {error.verify_message}") from error
         except (sqlite3.Error, OSError) as error:
             raise StoreFailed(str(error)) from error
 
@@ -223,8 +231,10 @@ def _failure(error: DBAPIError) -> StoreFailed:
     # pg8000 has PostgreSQL's error as a dictionary, where M is the message and C is the code. 53100 is disk_full.
     fields = message if isinstance(message, dict) else {}
     is_full = fields.get("C") == "53100" or getattr(original, "sqlite_errorcode", None) == sqlite3.SQLITE_FULL
-    # Users don't need to know the database's address.
-    reason = "the database cannot be reached" if isinstance(error, InterfaceError) else fields.get("M", message)
+    reason = fields.get("M", message)
+    if isinstance(error, InterfaceError):
+        # Users don't need to know the database's address.
+        reason = _NO_TLS if message == "Server refuses SSL" else "the database cannot be reached"
     if error.connection_invalidated:
         return ConnectionBroke(str(reason))
     if is_full:
@@ -256,8 +266,7 @@ def _sqlite(url: URL, read_only: bool) -> Engine:
 
 def _postgresql(url: URL, long_timeouts: bool) -> Engine:
     # pg8000 is written in Python. So it works with eventlet and gevent, and needs no system library.
-    statement_ms = 1000 * LONG_TIMEOUT_S if long_timeouts else STATEMENT_MS
-    return create_engine(
+    engine = create_engine(
         url.set(drivername="postgresql+pg8000", query={}),
         isolation_level="AUTOCOMMIT",
         pool_size=2,
@@ -265,38 +274,20 @@ def _postgresql(url: URL, long_timeouts: bool) -> Engine:
         # Check connections before use, because they break when the database restarts.
         pool_pre_ping=True,
         pool_timeout=ANSWER_S,
-        connect_args=_connect_args(url)
-        | {
-            "timeout": LONG_TIMEOUT_S if long_timeouts else ANSWER_S,
-            "application_name": "quorumscope",
-            "startup_params": {
-                "statement_timeout": str(statement_ms),
-                "lock_timeout": str(statement_ms),
-                # A process that hangs during a transaction must not block the others.
-                "idle_in_transaction_session_timeout": str(statement_ms if long_timeouts else IDLE_TRANSACTION_MS),
-            },
-        },
+        connect_args=connect_arguments(url)
+        | {"timeout": LONG_TIMEOUT_S if long_timeouts else ANSWER_S, "application_name": "quorumscope"},
     )
+    statement_ms = 1000 * LONG_TIMEOUT_S if long_timeouts else STATEMENT_MS
+    timeouts_ms = {
+        "statement_timeout": statement_ms,
+        "lock_timeout": statement_ms,
+        # A process that hangs during a transaction must not block the others.
+        "idle_in_transaction_session_timeout": statement_ms if long_timeouts else IDLE_TRANSACTION_MS,
+    }
 
+    @event.listens_for(engine, "connect")
+    def connected(connection: Any, _record: object) -> None:
+        # PgBouncer refuses a connection that names these at its start.
+        connection.cursor().execute("; ".join(f"SET {name} = {ms}" for name, ms in timeouts_ms.items()))
 
-def _connect_args(url: URL) -> dict[str, Any]:
-    """Convert the libpq options in the URL (host=/folder, sslmode, and sslrootcert) for pg8000."""
-    options = {key: value if isinstance(value, str) else value[-1] for key, value in url.query.items()}
-    arguments: dict[str, Any] = {}
-    folder = options.pop("host", "")
-    if folder.startswith("/"):
-        arguments["unix_sock"] = f"{folder}/.s.PGSQL.{url.port or 5432}"
-    ssl_mode = options.pop("sslmode", "prefer")
-    root_certificate = options.pop("sslrootcert", None)
-    if ssl_mode == "disable":
-        arguments["ssl_context"] = False
-    elif ssl_mode not in ("allow", "prefer"):
-        context = ssl.create_default_context(cafile=root_certificate)
-        if ssl_mode != "verify-full":
-            context.check_hostname = False
-        if ssl_mode == "require":
-            context.verify_mode = ssl.CERT_NONE
-        arguments["ssl_context"] = context
-    if options:
-        raise StoreFailed(f"the database's address has unknown options: {', '.join(sorted(options))}")
-    return arguments
+    return engine

@@ -165,6 +165,9 @@ def raise_file_limit(needed: int) -> int:
 # The exit codes of a process that has reached the limit of ``limit_processor_time``.
 OUT_OF_PROCESSOR_TIME = (-signal.SIGXCPU,)
 
+# Returns how many seconds this thread has worked, exact to much less than a millisecond.
+work_time = time.thread_time
+
 
 def return_large_blocks() -> None:
     """Let the system have large blocks of memory back as soon as they're freed.

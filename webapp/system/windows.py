@@ -11,6 +11,7 @@ import socket
 import stat
 import subprocess
 import sys
+import time
 from array import array
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
@@ -241,6 +242,9 @@ class _JobObject:
 
 # STATUS_QUOTA_EXCEEDED, and ERROR_NOT_ENOUGH_QUOTA, which the documentation names.
 OUT_OF_PROCESSOR_TIME = (0xC0000044, 1816)
+
+# Windows counts processor time in steps of 15.6 ms, which is too coarse for slices of 1 ms. So this is the wall clock.
+work_time = time.perf_counter
 
 
 @cache

@@ -14,7 +14,7 @@ from flask import Flask
 from tests.support.accounts import MakeSite, Person
 from tests.support.oidc_provider import CLIENT, SECRET
 from webapp.accounts.accounts import Accounts, create_link_token
-from webapp.accounts.oidc import is_allowed
+from webapp.accounts.oidc import why_not_allowed
 from webapp.server.limits.retention import wall_ms
 
 pytestmark = pytest.mark.slow
@@ -210,26 +210,62 @@ def test_the_first_sign_in_needs_an_invitation_if_the_site_requires_one(oidc: Ma
     assert "deactivated" in again.problem
 
 
-def test_only_allowed_people_can_sign_in(oidc: MakeSite, provider: str) -> None:
+ADA = {"email": "ada@School.example"}
+OF_GOOGLE = ADA | {"iss": "https://accounts.google.com", "email_verified": True}
+
+
+@pytest.mark.parametrize(
+    ("claims", "failed"),
+    [
+        (ADA | {"email_verified": True}, None),
+        (ADA | {"email_verified": "true"}, None),
+        (ADA | {"xms_edov": True}, None),
+        (ADA | {"xms_edov": "1"}, None),
+        (OF_GOOGLE | {"hd": "school.example"}, None),
+        (OF_GOOGLE, "hd"),
+        (OF_GOOGLE | {"hd": "other.example"}, "hd"),
+        (ADA, "xms_edov"),
+        (ADA | {"xms_edov": "0"}, "xms_edov"),
+        (ADA | {"email_verified": None}, "email_verified"),
+        (ADA | {"email_verified": False, "xms_edov": True}, "email_verified"),
+        ({"email": "ada@school.example.evil.example", "email_verified": True}, "email"),
+        ({"email": "ada@not-school.example", "email_verified": True}, "email"),
+        ({"email": "school.example", "email_verified": True}, "email"),
+        ({"email": None, "email_verified": True}, "email"),
+    ],
+)
+def test_a_domain_needs_a_confirmed_address(claims: dict[str, Any], failed: str | None) -> None:
+    reason = why_not_allowed(claims, "school.example", None)
+    assert reason is None if failed is None else failed in reason.split()
+
+
+@pytest.mark.parametrize(
+    ("value", "required", "is_allowed"),
+    [
+        (["staff", "teachers"], "teachers", True),
+        ("teachers", "teachers", True),
+        (True, "true", True),
+        (0, "0", True),
+        (False, "true", False),
+        (["students"], "teachers", False),
+        ("not teachers", "teachers", False),
+        (None, "teachers", False),
+    ],
+)
+def test_a_claim_needs_its_value(value: object, required: str, is_allowed: bool) -> None:
+    assert (why_not_allowed({"role": value}, None, f"role={required}") is None) == is_allowed
+    assert why_not_allowed({}, None, f"role={required}") == "the ID token has no claim role"
+
+
+def test_only_allowed_people_can_sign_in(oidc: MakeSite, provider: str, caplog: pytest.LogCaptureFixture) -> None:
     site = oidc(allowed_domain="school.example", allowed_claim="groups=teachers")
-    allowed = {"email": "ada@School.example", "email_verified": True, "groups": ["staff", "teachers"]}
-    for change in (
-        {"email": "ada@evil.example"},
-        {"email": "ada@school.example.evil.example"},
-        {"email": "ada@not-school.example"},
-        {"email_verified": False},
-        {"email_verified": None},
-        {"email": None},
-        {"groups": ["students"]},
-        {"groups": "not teachers"},
-        {"groups": None},
-    ):
-        assert not is_allowed(allowed | change, "school.example", "groups=teachers"), change
-    assert is_allowed({"hd": "school.example"}, None, "hd=school.example")
+    allowed = ADA | {"email_verified": True, "groups": ["staff", "teachers"]}
     be(provider, user="pupil", claims=allowed | {"groups": ["students"]})
     person = Person(site)
     assert person.get(sent(person)).status_code == 403
     assert "Sign in with your school’s account" in person.problem
+    logged = [record.facts for record in caplog.records if record.msg == "sign_in_refused"]
+    assert logged == [{"code": "user_not_allowed", "reason": "the claim groups doesn't have the value teachers"}]
     assert person.name is None
     be(provider, user="teacher", claims=allowed)
     assert person.get(sent(person)).status_code == 303

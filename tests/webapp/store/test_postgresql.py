@@ -1,20 +1,24 @@
 """Problems that only a database server has: races, lost connections, restarts, and hangs."""
 
 import socket
+import ssl
 import subprocess
 import sys
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
-from contextlib import suppress
+from contextlib import closing, suppress
+from urllib.parse import quote
 
+import certifi
 import pytest
-from sqlalchemy import text
+from sqlalchemy import make_url, text
 
 from tests.support.services import Postgres
 from tests.support.store import NUMBERS, class_entry, entry, room
 from webapp.store.database import Database
 from webapp.store.log_store import ClassRow, DiskFull, SeqTaken, StoreFailed
+from webapp.store.postgresql_address import connect_arguments
 from webapp.store.schema import REVISION, ensure_tables
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
@@ -284,7 +288,22 @@ def test_two_processes_can_start_together_on_an_empty_database(postgres: Postgre
     ("url", "expected"),
     [
         ("postgresql://user:hidden@host:port/name", "cannot be read"),
-        ("postgresql://user:hidden@127.0.0.1:1/name?sslmod=require", "sslmod"),
+        ("postgresql://user:hidden@127.0.0.1:1,127.0.0.1:2/name", "cannot be read"),
+        *(
+            (f"postgresql://user:hidden@127.0.0.1:1/name?{options}", expected)
+            for options, expected in [
+                ("sslmod=require", "sslmod isn't supported"),
+                ("sslmode=required", "sslmode must be one of"),
+                ("sslmode=require&sslmode=disable", "sslmode needs exactly one value"),
+                ("sslmode=require&sslrootcert=", "sslrootcert needs exactly one value"),
+                ("sslmode=verify-ca", "needs sslrootcert"),
+                ("sslmode=require&sslrootcert=system", "needs sslmode=verify-full"),
+                ("sslmode=prefer&sslrootcert=root.crt", "wouldn't enforce sslrootcert"),
+                ("sslrootcert=missing.crt", "missing.crt can't be read: No such file"),
+                ("host=one,other", "several hosts"),
+                ("port=5432,5433", "port must be a number"),
+            ]
+        ),
         ("postgresql://user:hidden@127.0.0.1:1/name", "^the database cannot be reached$"),
     ],
 )
@@ -292,3 +311,32 @@ def test_an_invalid_address_is_refused_without_showing_the_password(url: str, ex
     with pytest.raises(StoreFailed, match=expected) as failed:
         ensure_tables(Database(url))
     assert "hidden" not in str(failed.value)
+
+
+def test_the_options_of_an_address_say_where_the_database_is(postgres: Postgres) -> None:
+    with closing(Database(postgres.url)) as database:
+        folder = database.fetch_value(text("SHOW unix_socket_directories"))
+    for place, is_local in [
+        (f"127.0.0.2:1/postgres?host=127.0.0.1&port={postgres.port}", False),
+        (f"/postgres?host={folder}&port={postgres.port}", True),
+        (f"{quote(folder, safe='')}:{postgres.port}/postgres", True),
+    ]:
+        with closing(Database(f"postgresql://quorumscope@{place}")) as database:
+            assert database.fetch_value(text("SELECT inet_client_addr() IS NULL")) == is_local
+    with pytest.raises(StoreFailed, match="doesn't offer TLS"):
+        ensure_tables(Database(postgres.url.replace("disable", "require")))
+
+
+@pytest.mark.parametrize(
+    ("options", "checks_name"),
+    [
+        ("sslrootcert=system", True),
+        ("sslmode=verify-full&sslrootcert={root}", True),
+        ("sslmode=require&sslrootcert={root}", False),
+        ("sslrootcert={root}", False),
+    ],
+)
+def test_a_root_certificate_is_always_enforced(options: str, checks_name: bool) -> None:
+    url = make_url(f"postgresql://user@host/name?{options.format(root=quote(certifi.where()))}")
+    context = connect_arguments(url)["ssl_context"]
+    assert (context.verify_mode, context.check_hostname) == (ssl.CERT_REQUIRED, checks_name)

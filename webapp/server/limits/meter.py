@@ -15,6 +15,7 @@ from contextvars import ContextVar
 
 import greenlet
 
+from webapp import system
 from webapp.server import logs
 from webapp.server.limits.usage import SERVER, Sender, Usage
 from webapp.server.monitoring import Metrics
@@ -44,7 +45,7 @@ class ProcessorClock:
     def __call__(self) -> float:
         since_s = time.perf_counter() - self._wall_s
         if since_s > EXACT_EVERY_S:
-            self._exact_s = time.thread_time()
+            self._exact_s = system.work_time()
             self._wall_s = time.perf_counter()
             since_s = 0.0
         self._latest_s = max(self._latest_s, self._exact_s + since_s)
