@@ -18,7 +18,7 @@ from sqlalchemy.exc import DBAPIError, InterfaceError, SQLAlchemyError
 from sqlalchemy.pool import StaticPool
 
 from webapp.store.log_store import DiskFull, StoreFailed
-from webapp.store.postgresql_address import check_options, connect_arguments
+from webapp.store.postgresql_address import connect_arguments, refuse_empty_options
 from webapp.store.write_ahead_log import WriteAheadLog
 
 # If a database doesn't answer for this long, it counts as gone. It cancels slow statements itself before that.
@@ -79,13 +79,12 @@ class Database:
         """
         try:
             self.url = make_url(url)
-            # SQLAlchemy drops an option without a value, so look at the text.
-            if isinstance(url, str) and self.url.drivername != "sqlite":
-                check_options(url)
         except SQLAlchemyError, ValueError:
             # Don't show the URL, because it may contain a password.
             raise StoreFailed("the database's address cannot be read") from None
         self.is_sqlite = self.url.drivername == "sqlite"
+        if isinstance(url, str) and not self.is_sqlite:
+            refuse_empty_options(url)
         self.engine = _sqlite(self.url, read_only) if self.is_sqlite else _postgresql(self.url, long_timeouts)
         self._closed = False
         self._file = Path(self.url.database).absolute() if self.is_sqlite and self.url.database else None

@@ -2,7 +2,7 @@
 
 import ssl
 from typing import Any
-from urllib.parse import parse_qsl, unquote, urlsplit
+from urllib.parse import parse_qsl, unquote
 
 from sqlalchemy import URL
 
@@ -13,20 +13,18 @@ _SSL_MODES = ("disable", "allow", "prefer", "require", "verify-ca", "verify-full
 _DEFAULT_PORT = 5432
 
 
-def check_options(address: str) -> None:
-    """Raise StoreFailed unless each option is known, has a value, and is only there once."""
-    options = parse_qsl(urlsplit(address).query, keep_blank_values=True)
-    names = [name for name, _ in options]
-    for name, value in options:
-        if name not in _OPTIONS:
-            raise _refused(f"the option {name} isn't supported. The options are {', '.join(_OPTIONS)}")
-        if not value or names.count(name) > 1:
+def refuse_empty_options(address: str) -> None:
+    """Raise StoreFailed if an option has no value. SQLAlchemy drops those, so this needs the address as text."""
+    # A password can have a question mark.
+    query = address.rpartition("@")[2].partition("?")[2]
+    for name, value in parse_qsl(query, keep_blank_values=True):
+        if not value:
             raise _refused(f"{name} needs exactly one value")
 
 
 def connect_arguments(url: URL) -> dict[str, Any]:
-    """Return where and how to connect, for an address that ``check_options`` has accepted. Raises StoreFailed."""
-    options = {name: str(value) for name, value in url.query.items()}
+    """Return where and how to connect. Raises StoreFailed."""
+    options = _options(url)
     host = options.get("host") or unquote(url.host or "localhost")
     port = options.get("port") or str(url.port or _DEFAULT_PORT)
     if "," in host:
@@ -35,6 +33,15 @@ def connect_arguments(url: URL) -> dict[str, Any]:
         raise _refused("port must be a number from 1 to 65535")
     place = {"unix_sock": f"{host}/.s.PGSQL.{port}"} if host.startswith("/") else {"host": host, "port": int(port)}
     return place | {"ssl_context": _tls(options.get("sslmode"), options.get("sslrootcert"))}
+
+
+def _options(url: URL) -> dict[str, str]:
+    for name, values in url.normalized_query.items():
+        if name not in _OPTIONS:
+            raise _refused(f"the option {name} isn't supported. The options are {', '.join(_OPTIONS)}")
+        if len(values) > 1:
+            raise _refused(f"{name} needs exactly one value")
+    return {name: value for name, [value] in url.normalized_query.items()}
 
 
 def _tls(mode: str | None, root: str | None) -> ssl.SSLContext | bool | None:

@@ -304,7 +304,8 @@ def test_two_processes_can_start_together_on_an_empty_database(postgres: Postgre
                 ("port=5432,5433", "port must be a number"),
             ]
         ),
-        ("postgresql://user:hidden@127.0.0.1:1/name", "^the database cannot be reached$"),
+        ("postgresql://user:[a#hidden@127.0.0.1:1/name?sslmod=require", "sslmod isn't supported"),
+        ("postgresql://user:a?hidden@127.0.0.1:1/name", "^the database cannot be reached$"),
     ],
 )
 def test_an_invalid_address_is_refused_without_showing_the_password(url: str, expected: str) -> None:
