@@ -28,7 +28,7 @@ from tests.support.moodle.model import (
     Tool,
     User,
 )
-from tests.support.moodle.services import access_token, keys, moodle, register
+from tests.support.moodle.services import TOOL_CONFIGURATION, access_token, keys, moodle, register
 
 # Each school has its own host, which isn't the issuer's (app/controllers/security_controller.rb). No one requests it.
 SCHOOL = "https://school.canvas.example"
@@ -54,7 +54,6 @@ COLUMN = f"{COURSE}/line_items/<column_id>"
 services = Blueprint("canvas", __name__)
 services.get(_PATHS["certs"])(keys)
 services.post(_PATHS["token"])(access_token)
-services.post(_PATHS["registration"])(register)
 
 
 @dataclass(frozen=True)
@@ -90,13 +89,13 @@ class Canvas(Moodle):
     def override(self, column: Column, user: User, points: float | None, is_excused: bool = False) -> None:
         """Type a grade into the gradebook, or clear it. Nothing protects it from the next score.
 
-        It reaches the tool's result only if the points change, and if there is a result (``update_line_item_result``
-        in app/models/submission.rb, ``update_score_for_submission`` in app/models/lti/result.rb).
+        It only reaches the tool's result, or creates one, if the points change (``update_line_item_result`` in
+        app/models/submission.rb, ``update_score_for_submission`` in app/models/lti/result.rb).
         """
         grade = column.grades.get(user.id, Grade())
         result = grade.result
-        if result and points != grade.points:
-            result = points, result[1] or column.maximum
+        if points != grade.points:
+            result = points, (result and result[1]) or column.maximum
         column.grades[user.id] = replace(grade, points=points, result=result, is_overridden=True, is_excused=is_excused)
 
     def excuse(self, column: Column, user: User) -> None:
@@ -133,12 +132,23 @@ def configuration() -> Json:
     }
 
 
+@services.post(_PATHS["registration"])
+def registration() -> Response:
+    """Its deployment isn't the app that an administrator adds (ims/dynamic_registration_controller.rb)."""
+    answer = register()
+    if answer.status_code != 200:
+        return answer
+    granted = answer.get_json(force=True)
+    deployment = granted[TOOL_CONFIGURATION].pop("deployment_id")
+    return jsonify(granted | {"deployment_id": f"unavailable-{deployment}"})
+
+
 def _refuse(status: int, message: str) -> NoReturn:
     abort(Response(message, status))
 
 
 def _authorize(course_id: str, *scopes: str) -> tuple[Course, Tool]:
-    # app/middleware/request_throttle.rb
+    # app/middleware/request_throttle.rb and doc/api/throttling.md
     if canvas().requests_left <= 0:
         _refuse(403, "403 Forbidden (Rate Limit Exceeded)")
     canvas().requests_left -= 1

@@ -204,7 +204,7 @@ def _warnings(
 
 
 def _seen(column: Column, user: User) -> bool:
-    """Return True if a tool can see a grade in a cell. In Canvas, that takes an earlier message from a tool."""
+    """Return True if a tool can see a grade in a cell. In Canvas, a probe can take its place in the results."""
     grade = column.grades.get(user.id, Grade())
     if grade.result:
         return grade.points is not None and (not grade.is_overridden or grade.result[0] == grade.points)

@@ -126,12 +126,15 @@ class GradeCell(Struct, frozen=True):
         if self.result is None or self.result.score is None or score.points is None:
             return self.found is None and score.points is None
         one_point = (maximum or self.result.maximum) / score.points_max
-        return abs(self.result.score - score.points * one_point) <= min(_ROUNDING, one_point / 2)
+        # In Canvas, a result keeps our maximum. A small change in a column of 100 points is then much smaller.
+        rounding = _ROUNDING * min(1, self.result.maximum / (self.column_max or self.result.maximum))
+        return abs(self.result.score - score.points * one_point) <= min(rounding, one_point / 2)
 
     @property
     def is_verified(self) -> bool:
-        """Whether we've read the right grade."""
-        return self.is_readable and self._shows(self.score)
+        """Whether we've read the right grade. Under a new maximum, Canvas reports our score, but keeps old points."""
+        may_be_unscaled = self.has_new_maximum and bool(self.score.points)
+        return self.is_readable and not (self.differs or may_be_unscaled)
 
     @property
     def has_new_maximum(self) -> bool:
@@ -157,7 +160,7 @@ class GradeCell(Struct, frozen=True):
     @property
     def differs(self) -> bool:
         """Whether we've read another grade."""
-        return self.is_readable and not self.is_verified
+        return self.is_readable and not self._shows(self.score)
 
     @property
     def refusal_status(self) -> int | None:
@@ -193,9 +196,7 @@ class GradeCell(Struct, frozen=True):
         if last.is_outdated or not _says_the_same(last.score, self.score):
             return 0
         if last.refusal is None:
-            # Canvas keeps its points under a new maximum, but still tells us the score that we sent.
-            is_unscaled = self.has_new_maximum and bool(self.score.points)
-            return 0 if self.differs or is_unscaled else math.inf
+            return 0 if self.is_readable and not self.is_verified else math.inf
         if self.is_unanswered:
             # A result doesn't show whether the time of the hand-in has arrived, so try again in any case.
             return math.inf if self.is_verified and last.refusals > 1 else 0

@@ -146,6 +146,10 @@ class Reconciler:
         self.retry(class_id)
         schedule.ask_for_reading()
 
+    def wake(self, class_id: str) -> None:
+        """Start a round, which reads the course if that's overdue. An idle class may otherwise wait for days."""
+        self._schedule(class_id).due_ms = 0
+
     def expect_columns(self, class_id: str) -> None:
         """Read a class's gradebook a few times in the next minutes."""
         schedule = self._schedule(class_id)

@@ -105,7 +105,8 @@ def _of_cells(state: ClassState, cells: Iterable[GradeCell]) -> Iterator[GradeDi
         if reason:
             status = None if reason == "waiting" else cell.refusal_status
             name = state.people.members[cell.member].name
-            release = ReleasedCell(cell.user, cell.column, cell.found) if cell.is_theirs and cell.differs else None
+            is_held = cell.is_theirs and not cell.is_verified
+            release = ReleasedCell(cell.user, cell.column, cell.found) if is_held else None
             yield GradeDifference(reason, cell.member, name, cell.chapter, cell.column, status, release)
 
 

@@ -140,11 +140,18 @@ def test_an_earlier_versions_connection_only_lists_what_was_changed(term: Canvas
     assert term.campus.ask("GET", f"/classes/{term.known.id}", term.known.token)["platform_name"] == "Canvas"
 
 
-def test_the_points_follow_a_teachers_new_maximum(term: CanvasTerm) -> None:
+def test_our_points_follow_a_teachers_new_maximum_and_a_small_change_of_them_stays(term: CanvasTerm) -> None:
     term.solve(term.dev)
     term.work()
-    term.column.maximum *= 10
-    assert (reasons(term.later()), term.points) == (["scaled"], [10, None])
+    term.column.maximum *= 100
+    term.column.is_published = False
+    assert (reasons(term.later()), term.points) == (["all_closed"], [1, None])
+    term.column.is_published = True
+    assert (reasons(term.later()), term.points) == (["scaled"], [100, None])
+
+    term.moodle.override(term.column, term.dev, 100.5)
+    term.solve(term.dev, SECOND_LESSON)
+    assert (reasons(term.later()), term.points) == (["changed", "scaled"], [100.5, None])
 
 
 # Refusals
@@ -210,6 +217,23 @@ def test_a_school_is_offered_assignments_and_its_host_is_remembered(term: Canvas
         assert term.campus.send("POST", action, data=fields, headers=headers).status_code == status
     lesson = term.campus.send("GET", "/lessons/sleeping-node", headers=IN_FRAME)
     assert canvas.SCHOOL in lesson.headers["Content-Security-Policy"]
+
+
+def test_a_restriction_in_a_course_with_pages_follows_a_teachers_launch_or_an_overdue_one(term: CanvasTerm) -> None:
+    [quorums] = term.add("quorums")
+    term.moodle.page_size = 2
+    term.later()
+    term.later(8 * DAY_S)
+    quorums.group = frozenset()
+    term.enter(term.dev, term.activity, in_s=1_000)
+    term.work()
+    assert term.known.chapters_of(term.dev) == ["replication"]
+
+    term.later()
+    quorums.group = None
+    term.campus.launch(term.moodle.claims(term.moodle.teacher, quorums))
+    term.work()
+    assert term.known.chapters_of(term.dev) == ["replication", "quorums"]
 
 
 def test_a_launch_only_samples_a_course_whose_lists_have_pages_but_notices_its_reset(term: CanvasTerm) -> None:

@@ -400,11 +400,14 @@ def test_a_teachers_own_grades_stay_and_are_named(course: ConnectedClass) -> Non
     assert course.report() == ["differs", "m2 overridden"]
 
 
-def test_a_cell_stays_empty_if_its_grade_was_deleted(course: ConnectedClass) -> None:
+@pytest.mark.parametrize("keeps_entry", [True, False])
+def test_a_cell_stays_empty_if_its_grade_was_cleared(course: ConnectedClass, keeps_entry: bool) -> None:
     course.solve(ADA)
     course.solve(BEN)
     course.sent_at(0)
-    del course.column.grades[course.moodle.dev.id]
+    course.column.grades[course.moodle.dev.id].points = None
+    if not keeps_entry:
+        del course.column.grades[course.moodle.dev.id]
     course.solve(ADA, COURSE_QUESTION)
     assert course.sent_at(5, 1_000) == []
     assert course.report() == ["differs", "m1 changed"]

@@ -128,6 +128,7 @@ class RandomCourse(RuleBasedStateMachine):
         for who in (0, 1):
             self.hand_in(who, what=0)
         self.reached["manual tool" if is_manual else "dynamic tool"] += 1
+        self.reached["short pages"] += bool(page_size)
 
     @property
     def today(self) -> str:
@@ -372,11 +373,19 @@ class RandomCourse(RuleBasedStateMachine):
     def publish_or_unpublish(self, where: int) -> None:
         column = pick(self.columns, where)
         column.is_published = not column.is_published
+        self.reached["published" if column.is_published else "unpublished"] += 1
 
     @precondition(lambda self: self.activities and self.is_canvas)
     @rule(where=PLACES)
     def allow_one_attempt(self, where: int) -> None:
         pick(self.columns, where).attempts_max = 1
+        self.reached["one attempt"] += 1
+
+    @precondition(lambda self: self.activities and self.is_canvas)
+    @rule(where=PLACES)
+    def change_maximum(self, where: int) -> None:
+        pick(self.columns, where).maximum *= 10
+        self.reached["new maximum"] += 1
 
     @precondition(lambda self: self.activities and self.is_canvas)
     @rule(who=PLACES, what=PLACES)

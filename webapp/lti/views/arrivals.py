@@ -9,6 +9,7 @@ from engine.model.outcomes import Refused
 from webapp.classroom.registry import Classes
 from webapp.lti import activities, comparison, roster, terms
 from webapp.lti.comparison import Reading
+from webapp.lti.grades import Reconciler
 from webapp.lti.launches import Launch
 from webapp.lti.readings import KeptReading, Readings
 from webapp.lti.services import Unavailable
@@ -27,10 +28,11 @@ register_status(503, "platform_unavailable")
 
 
 def check_for_teacher(class_id: str) -> None:
-    """Read the course, because a teacher may just have changed it."""
+    """Read the course, because a teacher may just have changed it. A large one is finished in the background."""
     if not connections.state_of(class_id).platform.new_term_sign:
         with suppress(Unavailable):
-            site()[Readings].new(class_id, WAIT_S, may_be_partial=True)
+            if site()[Readings].new(class_id, WAIT_S, may_be_partial=True).reading.is_partial:
+                site()[Reconciler].check_now(class_id)
     _assign_saved(class_id)
 
 
@@ -66,6 +68,7 @@ def check_for_student(class_id: str, launch: Launch) -> Reading | None:
             raise Refused("platform_unavailable")
     _assign_saved(class_id)
     if reading and reading.is_partial:
+        site()[Reconciler].wake(class_id)
         latest = site()[Readings].latest(state)
         return latest.reading if latest else None
     return reading
