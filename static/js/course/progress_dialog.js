@@ -49,7 +49,7 @@ export function startProgressDialog(onChange) {
   });
   onClick("progress-export", () => report(exportFile));
   onClick("progress-import", () => picker.click());
-  // The learner has come to look after their work, so Firefox's question makes sense now.
+  // The learner is here to protect their work, so Firefox's question makes sense now.
   startDialog("progress", "progress-open", () => void keepStorage().then(showRisk));
   void isStorageKept().then(showRisk);
   if (!isStorageUsable()) setText(byId("saved-where"), t("course.unsaved"));

@@ -36,7 +36,7 @@ class CannotServe(Exception):
 
 
 def offload_of(async_mode: str) -> Offload:
-    """Return the library's way to call a function in a real thread, while other tasks go on."""
+    """Return the library's way to call a function in a real thread, while other tasks continue."""
     if async_mode == "threading":
         return operator.call
     return import_module(f"webapp.server.transport.{async_mode}_backend").offload
