@@ -9,6 +9,7 @@ import tracemalloc
 import weakref
 from collections.abc import Iterator
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 from unittest.mock import Mock
 from zipfile import ZipFile
@@ -23,6 +24,7 @@ from webapp.classroom.model.chapters import ChallengeItem, ClassChapter, Exercis
 from webapp.classroom.people.admission import JoinRequest
 from webapp.classroom.registry import Classes
 from webapp.server.http import responses
+from webapp.server.limits import garbage
 from webapp.server.limits.usage import Sender
 from webapp.server.pieces import ZIP_BYTES_PER_FILE
 from webapp.settings import ServerSettings
@@ -143,7 +145,10 @@ def test_an_unread_archive_counts_the_memory_of_its_directory(
 
 
 @pytest.mark.release("server")
-def test_no_request_builds_much_at_a_time(tmp_path: Path) -> None:
+def test_no_request_builds_much_at_a_time(tmp_path: Path, request: pytest.FixtureRequest) -> None:
+    # Collect garbage as often as a server does. The other tests seldom do that.
+    request.addfinalizer(partial(gc.set_threshold, *gc.get_threshold()))
+    gc.set_threshold(garbage._YOUNG_AFTER, garbage._MIDDLE_AFTER)
     large = FilledClass(tmp_path, chapters=30, students=200)
     with closing(large.site):
         for method, path in [*(("GET", path) for path in PATHS), ("DELETE", "/members/m1")]:
