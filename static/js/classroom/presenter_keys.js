@@ -3,7 +3,7 @@
  * dragged to its screen. It passes them to the one window that opened it, so it needs no permissions.
  */
 import { hasModifier, toast } from "../lib/dom.js";
-import { isTyping, usedBy } from "../lib/keyboard.js";
+import { isTyping, shortcutKey, usedBy } from "../lib/keyboard.js";
 import { t } from "../lib/words.js";
 
 /** @typedef {"next" | "back" | "blank"} PresenterKey */
@@ -15,13 +15,12 @@ export const KEYS = {
   PageDown: "next",
   PageUp: "back",
   b: "blank",
-  B: "blank",
   ".": "blank",
 };
 
 /** Return what a key press means, if anything. Some keyboards need Shift for a period. @param {KeyboardEvent} event */
 export function meaningOf(event) {
-  const name = hasModifier(event) ? undefined : KEYS[event.key];
+  const name = hasModifier(event) ? undefined : KEYS[shortcutKey(event)];
   return event.shiftKey && name !== "blank" ? undefined : name;
 }
 
@@ -30,7 +29,8 @@ export function passKeysToTeacher(classId) {
   document.addEventListener(
     "keydown",
     (event) => {
-      const { key, target, repeat } = event;
+      const { target, repeat } = event;
+      const key = shortcutKey(event);
       // Show me takes the focus, but it has no controls here.
       const isInShowMe = target instanceof Element && target.closest("dialog") !== null;
       if (!meaningOf(event) || isTyping(target) || (usedBy(target, key) && !isInShowMe)) return;

@@ -7,6 +7,7 @@
 import { html } from "lit";
 import { ELSEWHERE } from "../connection.js";
 import { byId, onClick, setText } from "../lib/dom.js";
+import { shortcutKey } from "../lib/keyboard.js";
 import { hasLevels, sizesOf } from "../lib/protocols.js";
 import { ScreenLock } from "../lib/screen_lock.js";
 import { show } from "../lib/templates.js";
@@ -37,7 +38,7 @@ export function startScreen() {
   });
   document.addEventListener("keydown", (event) => {
     const isTyped = /** @type {HTMLElement} */ (event.target).closest("select, input");
-    if (event.key.toLowerCase() === "f" && !isTyped && !event.altKey && !event.ctrlKey && !event.metaKey)
+    if (shortcutKey(event) === "f" && !isTyped && !event.altKey && !event.ctrlKey && !event.metaKey)
       void toggleFullScreen();
   });
 }

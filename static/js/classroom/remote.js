@@ -17,7 +17,7 @@ import { nextQuestions } from "../course/story.js";
 import { chapterName, isTaught } from "../lib/class_requests.js";
 import { closePops } from "../lib/dialogs.js";
 import { byId, hasModifier, setText, toast } from "../lib/dom.js";
-import { isTyping, usedBy } from "../lib/keyboard.js";
+import { isTyping, shortcutKey, usedBy } from "../lib/keyboard.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { isInOtherLesson } from "./classroom.js";
@@ -70,7 +70,8 @@ export class Remote {
 
   /** @param {KeyboardEvent} event */
   key(event) {
-    const { key, target, repeat } = event;
+    const { target, repeat } = event;
+    const key = shortcutKey(event);
     // Browsers press a button repeatedly while Enter is held down.
     if (key === "Enter" && repeat && target instanceof HTMLButtonElement) event.preventDefault();
     const name = meaningOf(event);

@@ -2,6 +2,7 @@
 
 import { html } from "lit";
 import { byId, onClick, toast } from "../lib/dom.js";
+import { shortcutKey } from "../lib/keyboard.js";
 import { copyUrl } from "../lib/links.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -155,7 +156,7 @@ document.addEventListener("drop", (event) => {
   openFiles(files);
 });
 document.addEventListener("keydown", (event) => {
-  if (isField(event.target) || !(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== "z") return;
+  if (isField(event.target) || !(event.ctrlKey || event.metaKey) || shortcutKey(event) !== "z") return;
   event.preventDefault();
   if (event.shiftKey) editor.redo();
   else editor.undo();

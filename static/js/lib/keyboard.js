@@ -1,5 +1,21 @@
 /** Decide whether a key press goes to the element with the focus, or to a shortcut. */
 
+/** A letter or an accent of another script, such as Cyrillic, Greek, or Thai. */
+const OTHER_LETTER = /^(?!\p{Script=Latin})[\p{L}\p{M}]$/u;
+/** What a US keyboard has on these keys, without and with Shift. @type {Record<string, string>} */
+const US_SIGNS = { Comma: ",<", Period: ".>", Slash: "/?" };
+
+/**
+ * Return the name of a key for shortcuts. A letter is in lowercase, whatever Caps Lock says. A letter of another script
+ * stands for what a US keyboard has in its place, which such keyboards also print on the key.
+ * @param {Pick<KeyboardEvent, "key" | "code" | "shiftKey">} event
+ */
+export function shortcutKey({ key, code, shiftKey }) {
+  if (!OTHER_LETTER.test(key)) return key.length === 1 ? key.toLowerCase() : key;
+  if (code.startsWith("Key")) return code.slice("Key".length).toLowerCase();
+  return US_SIGNS[code]?.[shiftKey ? 1 : 0] ?? key;
+}
+
 /**
  * Return true if shortcuts are off, because the user is typing, or a dialog is open.
  * @param {EventTarget | null} target

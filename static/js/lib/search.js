@@ -1,6 +1,7 @@
 /** Open the search from the header, with the slash key, or for `?q=`. Its script and its index load only then. */
 import { closePops, startDialog } from "./dialogs.js";
 import { byId, hasModifier } from "./dom.js";
+import { shortcutKey } from "./keyboard.js";
 import { readStored } from "./storage.js";
 
 export function startSearch() {
@@ -26,7 +27,8 @@ export function startSearch() {
   for (const opener of document.querySelectorAll("[data-search]")) opener.addEventListener("click", open);
   document.addEventListener("keydown", (event) => {
     const isBusy = document.querySelector("dialog[open], :is(input, textarea, select, [contenteditable]):focus");
-    if (event.key === "/" && !isBusy && !hasModifier(event) && readStored("single-keys") !== "off") open(event);
+    if (shortcutKey(event) === "/" && !isBusy && !hasModifier(event) && readStored("single-keys") !== "off")
+      open(event);
   });
   dialog.addEventListener("keydown", (event) => {
     if (event.key !== "Escape" || event.isComposing) return;

@@ -11,7 +11,7 @@
  */
 import { startDialog } from "../lib/dialogs.js";
 import { byId, hasModifier } from "../lib/dom.js";
-import { isBusy, usedBy } from "../lib/keyboard.js";
+import { isBusy, shortcutKey, usedBy } from "../lib/keyboard.js";
 import { showRow } from "../lib/rows.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { focusedThing } from "./inspector/inspector.js";
@@ -90,12 +90,13 @@ export function startKeys(app, travel, clients) {
   addEventListener("keydown", blockSingleKeys, true);
   document.addEventListener("keydown", (event) => {
     if (event.defaultPrevented || hasModifier(event) || isBusy(event.target)) return;
+    const key = shortcutKey(event);
     const thing = focusedThing() ?? app.selection.thing;
-    if (thing && pressOn(app, clients, thing, event.key)) return event.preventDefault();
+    if (thing && pressOn(app, clients, thing, key)) return event.preventDefault();
     const shortcut = keysOf(app).find(
-      ({ keys, shift }) => keys.includes(event.key) && (shift ?? event.shiftKey) === event.shiftKey,
+      ({ keys, shift }) => keys.includes(key) && (shift ?? event.shiftKey) === event.shiftKey,
     );
-    if (!shortcut || usedBy(event.target, event.key)) return;
+    if (!shortcut || usedBy(event.target, key)) return;
     event.preventDefault();
     shortcut.press({ app, travel });
   });

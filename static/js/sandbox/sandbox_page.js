@@ -2,7 +2,7 @@
 import { readBoot } from "../lib/boot.js";
 import { date_ms } from "../lib/date.js";
 import { hasModifier } from "../lib/dom.js";
-import { isBusy } from "../lib/keyboard.js";
+import { isBusy, shortcutKey } from "../lib/keyboard.js";
 import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
 import { currentPath, urlOf } from "../lib/urls.js";
 import { openPage } from "../page.js";
@@ -65,6 +65,6 @@ teach?.addEventListener("click", async () => {
   await (await teaching).open();
 });
 document.addEventListener("keydown", (event) => {
-  if (event.key === "q" && !hasModifier(event) && !isBusy(event.target)) teach?.click();
+  if (shortcutKey(event) === "q" && !hasModifier(event) && !isBusy(event.target)) teach?.click();
 });
 if (readStored(AFTER_SIGN_IN, true) !== null) teach?.click();

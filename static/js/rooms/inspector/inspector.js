@@ -12,7 +12,7 @@
 
 import { explainedSide } from "../../app.js";
 import { byId, hasModifier, setText } from "../../lib/dom.js";
-import { isBusy } from "../../lib/keyboard.js";
+import { isBusy, shortcutKey } from "../../lib/keyboard.js";
 import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
 
@@ -150,7 +150,7 @@ export class Inspector {
     // A button on a client's card keeps Enter for itself.
     const isEnterOnThing = event.key === "Enter" && !(event.target instanceof HTMLButtonElement);
     const isEnterOnSelected = isEnterOnThing && focused && selection.is(focused.kind, focused.id);
-    if (event.key !== "i" && !isEnterOnSelected) return;
+    if (shortcutKey(event) !== "i" && !isEnterOnSelected) return;
     event.preventDefault();
     event.stopPropagation();
     if (focused && !selection.is(focused.kind, focused.id)) selection.select(focused.kind, focused.id, focused.isOther);
