@@ -56,7 +56,7 @@ def test_back_and_forward_switch_between_branches(server: Server, open_page: Ope
         expect(where(page)).to_have_text("In the past")
         page.go_back()
         expect(card(page, "op1")).to_contain_text("apple")
-        expect(where(page)).to_have_text("Live")
+        expect(where(page)).to_have_text("Paused")
         be_in(page, first)
         page.go_forward()
         expect(card(page, "op1")).to_contain_text("pear")

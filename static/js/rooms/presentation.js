@@ -66,7 +66,9 @@ export class Presentation {
       ? [`${cluster.write_level} + ${cluster.read_level}`]
       : sizesOf(cluster).map(([name, size]) => `${name} = ${size}`);
     const parts = [textOr(`strategy.${cluster.strategy}`, cluster.strategy), ...(hidesThreshold ? [] : quorums)];
-    if (this.app.playhead.isPaused) parts.push(t("link.paused"));
+    // After a reload, the page doesn't know who has paused the room.
+    const { isPaused, isLive, isMoving } = this.app.playhead;
+    if (isPaused || (isLive && !isMoving)) parts.push(t("link.paused"));
     if (isStalled()) parts.push(byId("link", HTMLElement).textContent);
     setText(byId("presented", HTMLElement), parts.join(" · "));
   }

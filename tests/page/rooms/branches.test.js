@@ -18,7 +18,7 @@ test("a write in the past creates a branch, and the tree leads back", async () =
   await page.press("#stage .stage-actions[data-client=B] [data-do=write]");
   await until(() => page.app.joined.room !== first);
   await until(() => value(page) === "pear");
-  await page.shows("#where", /^Live$/);
+  await page.shows("#where", /^(Live|Paused)$/);
   // Other viewers see the new branch, but stay where they are.
   await viewer.shows("#branch-count", "2");
   assert.equal(viewer.app.joined.room, first);

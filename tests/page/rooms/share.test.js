@@ -25,7 +25,7 @@ test("a link shows the same run up to the moment on screen, and doesn't change i
   // It plays from the start, and skips the wait at the end.
   await other.shows("#where", "In the past");
   await until(() => other.scene.operations.length === 0);
-  await other.shows("#where", /^Live$/);
+  await other.shows("#where", /^Paused$/);
   await other.press("#stage .stage-actions[data-client=A] [data-do=write]");
   await until(async () => (await digest(other)) !== shared);
   assert.equal(await digest(page), shared);

@@ -12,7 +12,7 @@ const page = await openPage(await runAt(100, TWO_WRITES));
 await until(() => page.app.run.starts_us === 0 && !page.app.run.waiting);
 
 test("steps lead to events and operations, and back to live", async () => {
-  await page.shows("#where", /^Live$/);
+  await page.shows("#where", /^Paused$/);
   const visited = [];
   for (const button of ["#turn-back", "#back", "#step", "#turn-back", "#turn-back", "#turn-on"]) {
     await page.press(button);
@@ -24,11 +24,11 @@ test("steps lead to events and operations, and back to live", async () => {
   assert.equal(page.scene.operations[0][1].outcome, "pending");
   await page.press("#turn-on");
   await page.press("#turn-on");
-  await page.shows("#where", /^Live$/);
+  await page.shows("#where", /^Paused$/);
   await page.press("#back");
   await until(() => page.one("#back-to-live").getAttribute("aria-label") === "In the past: back to live");
   await page.press("#back-to-live");
-  await page.shows("#where", /^Live$/);
+  await page.shows("#where", /^Paused$/);
 });
 
 test("the scrubber covers the whole run, and its end is live", async () => {
@@ -40,7 +40,7 @@ test("the scrubber covers the whole run, and its end is live", async () => {
   await page.reads("#clock", "50.0 ms");
   // Sliders round their value.
   await page.fill("#scrub", "99999.9");
-  await page.shows("#where", /^Live$/);
+  await page.shows("#where", /^Paused$/);
 });
 
 test("keys travel and play, without a command to the room", async () => {
@@ -68,7 +68,7 @@ test("keys travel and play, without a command to the room", async () => {
   page.key(" ");
   await page.shows("#run", "Play");
   page.key("End");
-  await page.shows("#where", /^Live$/);
+  await page.shows("#where", /^Paused$/);
   await page.reads("#branch-count", "1");
 });
 
@@ -76,7 +76,7 @@ test("playing the past to its end goes live", async () => {
   await page.fill("#scrub", "90000");
   await page.fill("#speed", "-1");
   await page.press("#run");
-  await page.shows("#where", /^Live$/);
+  await page.shows("#where", /^Paused$/);
   await page.shows("#run", "Play");
 });
 
@@ -132,10 +132,13 @@ async function now() {
   return app.playhead.now();
 }
 
-test("the time bar doesn't say Live while the connection is lost", async () => {
-  await page.command({ type: "pause" });
+test("the time bar doesn't say Live while the room is paused, or the connection is lost", async () => {
+  await page.command({ type: "run" });
   await page.shows("#where", /^Live$/);
+  await page.command({ type: "pause" });
+  await page.shows("#where", /^Paused$/);
+  await page.shows("#run.primary", "Play");
   page.app.connection.socket.io.engine.close();
   await page.shows("#where", /^Offline$/);
-  await page.shows("#where", /^Live$/);
+  await page.shows("#where", /^Paused$/);
 });

@@ -20,7 +20,7 @@ test("the sandbox offers nine starting points, and none runs a script", async ()
   assert.equal(page.one("[data-scenario=ring]").getAttribute("aria-current"), "true");
 });
 
-test("Start over clears the run and its verdict, keeps the settings, and begins with apple", async () => {
+test("Start over clears the run and its verdict, keeps the settings, ends a pause, and begins with apple", async () => {
   const page = await sandbox.switchTo();
   const write = ".stage-actions[data-client=A] [data-do=write]";
   await page.command({ type: "set_speed", speed: 0.1 });
@@ -41,9 +41,11 @@ test("Start over clears the run and its verdict, keeps the settings, and begins 
   await page.reads("[data-guarantee=fresh_reads] .guarantee-sign", "⚠");
   await page.shows(write, "plum");
 
+  await page.press("#run", "Pause");
   await page.press("#again", "Start over");
   await page.shows("#verdict", "Consistent so far");
   await page.shows(write, "apple");
+  assert.deepEqual([page.app.playhead.pace.running, page.app.playhead.keepsPause], [true, false]);
   assert.deepEqual([page.scene.cluster.w, page.scene.records.length, page.scene.links.length], [1, 0, 0]);
 });
 

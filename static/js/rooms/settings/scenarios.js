@@ -30,8 +30,7 @@ export class Scenarios {
   }
 
   async startOver() {
-    const running = !this.app.playhead.isPaused;
-    if (await this.begin("start_over", { running })) announce(t("start_over.done"));
+    if (await this.begin("start_over", { running: true })) announce(t("start_over.done"));
   }
 
   /** Switch to a new run, and return whether that worked. @param {string} event @param {object} request */

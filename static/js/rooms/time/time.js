@@ -96,10 +96,10 @@ export class TimeControl {
   }
 
   drawButton() {
-    const { isPlaying } = this.travel;
+    const { isPlaying, waitsForPlay } = this.travel;
     // A play icon alone is easy to miss when a move seems to do nothing.
-    this.play.classList.toggle("primary", this.app.playhead.isPaused);
-    this.play.classList.toggle("quiet", !this.app.playhead.isPaused);
+    this.play.classList.toggle("primary", waitsForPlay);
+    this.play.classList.toggle("quiet", !waitsForPlay);
     const startCode = this.app.playhead.range ? "time.play" : "time.run";
     const code = isPlaying ? "time.pause" : startCode;
     if (code === this.labelCode) return;
@@ -224,6 +224,14 @@ export class Travel {
   get isPlaying() {
     const { playhead, lessonClock } = this.app;
     return playhead.isMoving && !(playhead.isLive && lessonClock?.isAtEnd);
+  }
+
+  /** Whether nothing moves until the user presses Play. A room stays paused after a reload, and one from a link starts so. */
+  get waitsForPlay() {
+    const { playhead, joined, lessonClock, classroom } = this.app;
+    // Lessons and classes stop time, and continue it, in their own ways.
+    const isOwnRoom = joined !== null && !lessonClock && !classroom;
+    return playhead.isPaused || (isOwnRoom && playhead.isLive && !playhead.isMoving);
   }
 
   /** Run or pause. If a lesson has nothing more to show, play its last moves again. */

@@ -94,16 +94,8 @@ export class Transport {
   get presentState() {
     if (this.app.connection.isSuspended) return "paused";
     if (document.documentElement.dataset.connection === "down") return "offline";
-    if (this.isTrafficPaused) return "paused";
+    if (!this.app.playhead.pace.running) return "paused";
     return isStalled() ? "waiting" : "live";
-  }
-
-  /** Whether a cluster that should run by itself stands still. Any other one is expected to. */
-  get isTrafficPaused() {
-    const { playhead, run } = this.app;
-    const traffic = run.timeline.at("traffic", "traffic", Infinity);
-    const forcedStop = run.timeline.at("traffic_stop", "traffic", Infinity);
-    return !playhead.pace.running && Boolean(traffic ?? forcedStop);
   }
 
   move() {
