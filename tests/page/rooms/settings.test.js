@@ -178,6 +178,11 @@ test("a coordinator can be chosen", async () => {
   await other.fill("#how-via", "n3");
   await other.press("#inspector [data-do=read]");
   await until(() => other.scene.operations.some(([, { client, via }]) => client === "B" && via === "n3"));
+  // The traffic picks its own.
+  await other.command({ type: "traffic", pace: "steady" });
+  await until(() => other.scene.traffic);
+  const { clients } = other.app.parts.find((part) => part.clients?.nodeButtonsOf);
+  assert.equal(clients.nodeButtonsOf("B", other.app.view), null);
 });
 
 /**

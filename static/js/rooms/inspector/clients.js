@@ -100,6 +100,8 @@ export class ClientControls {
     if (!view || !this.mayUse(client) || app.held !== null || app.boot.lesson) return null;
     const facts = (/** @type {string} */ node) => ({ node, client: clientName(client) });
     if (choosesCoordinators(view.scene.cluster)) {
+      // Automatic requests pick their own coordinators. The form on the client's card still has the choice.
+      if (isAutomatic(client, view)) return null;
       const chosen = this.coordinatorOf(client);
       const run = (/** @type {string} */ node) => this.choose(client, node === chosen ? null : node);
       return { chosen, describe: (node) => t("clients.choose_coordinator", facts(node)), run };
@@ -293,6 +295,12 @@ export class ClientControls {
 export function choosesCoordinators(cluster) {
   const { has_coordinator, has_leader } = protocolOf(cluster);
   return has_coordinator && !has_leader;
+}
+
+/** Return true if the traffic or a workload makes requests as this client. @param {string} client @param {View} view */
+function isAutomatic(client, { scene: { traffic, at_us }, timeline }) {
+  const hasWorkload = timeline.at("workload", "workload", at_us) !== null;
+  return hasWorkload || client === traffic?.writer || client === traffic?.reader;
 }
 
 /** @param {ClusterState} cluster */
