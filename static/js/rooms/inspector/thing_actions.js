@@ -96,7 +96,10 @@ export async function perform(app, thing, { why, field, commands }) {
  * @param {string} pressed
  */
 export function performKey(app, thing, pressed) {
-  const action = app.view && actionsOffered(app, thing, app.view).find(({ key }) => key === pressed);
+  const { view } = app;
+  if (!view) return;
+  const ownView = thing.isOther ? { ...view, ...view.other } : view;
+  const action = actionsOffered(app, thing, ownView).find(({ key }) => key === pressed);
   if (action) void perform(app, thing, action);
 }
 
