@@ -19,7 +19,7 @@ import { hasLastingPause, loadAttempt, loadStory, storeAttempt, storeStory } fro
 import { Board } from "./board.js";
 import { LessonClock } from "./clock.js";
 import { activityOf, isChangingRoom, mayRewind, START, sentBy, transition } from "./coach.js";
-import { detourOf, isOnCourse, needsUndo } from "./detours.js";
+import { detourOf, isDoingTask, isOnCourse, needsUndo } from "./detours.js";
 import { Ending } from "./ending.js";
 import { showNumbers } from "./experiment.js";
 import { factsOf, isMet } from "./facts.js";
@@ -554,7 +554,7 @@ export class CoachView {
     const nextMove = this.moment_us < Infinity ? (movesLeft[0] ?? []) : move;
     const guided = nextMove.length > 0 && best.length > 0 ? best : nextMove;
     const targets = hinted ? [hinted] : guided.filter((command, i) => i === 0 || !isOperation(command.type));
-    this.controls.show({ task, movesLeft, targets, leads, mayAct });
+    this.controls.show({ task, movesLeft, isDoingTask: isDoingTask(this.state, facts), targets, leads, mayAct });
 
     this.label = this.offerText(offer, facts);
     button.hidden = !isOffered;

@@ -30,9 +30,11 @@ export function detourOf({ sent, hasStrayed }, { step, task, isBusy, movesLeft }
  * @param {CoachState} state @param {CoachFacts} facts
  */
 export function isOnCourse(state, facts) {
-  const isDoingTask = facts.isBusy && state.sent.at(-1)?.isAsked === true;
-  return isDoingTask || detourOf(state, facts) === "too_early";
+  return isDoingTask(state, facts) || detourOf(state, facts) === "too_early";
 }
+
+/** Whether the last move is one that the task asks for, and still in progress. @param {CoachState} state @param {CoachFacts} facts */
+export const isDoingTask = ({ sent }, { isBusy }) => isBusy && sent.at(-1)?.isAsked === true;
 
 /** Whether a detour's text asks for Undo. After an early move, the task is still the way on. @param {Detour | null} detour */
 export const needsUndo = (detour) => detour === "other_move" || detour === "stuck";

@@ -6,8 +6,9 @@
  * @import { Course } from "./course.js"
  * @import { LessonCommand } from "./moves.js"
  *
- * @typedef {{ task?: string, movesLeft: LessonCommand[][], targets: LessonCommand[], leads: boolean, mayAct: boolean }} Offer
- *   the current task, its moves that are still to make, and the commands to highlight
+ * @typedef {{ task?: string, movesLeft: LessonCommand[][], isDoingTask?: boolean, targets: LessonCommand[],
+ *   leads: boolean, mayAct: boolean }} Offer the current task, its moves that are still to make, whether the last one
+ *   is in progress, and the commands to highlight
  */
 import { t } from "../lib/words.js";
 import { isOperation, reads } from "../model/operations.js";
@@ -58,12 +59,14 @@ export class StepControls {
 
   /** The commands that the step has controls for. In a guided step, those that come next are first. */
   get commands() {
-    const { movesLeft, task } = this.offer;
+    const { movesLeft, task, isDoingTask } = this.offer;
     const { is_goal, allowed, tasks, moves } = this.course.step;
     if (is_goal) return allowed.flat();
     const commandsFor = (/** @type {string[]} */ ids) => ids.flatMap((id) => moves[id]?.flat() ?? []);
     const laterTasks = task ? tasks.slice(tasks.indexOf(task) + 1) : [];
-    return [...movesLeft.flat(), ...commandsFor(laterTasks), ...commandsFor(tasks).reverse()];
+    // A move can miss its goal. The task's text still names its button then, so that has to stay.
+    const repeats = task && !isDoingTask ? commandsFor([task]).reverse() : [];
+    return [...movesLeft.flat(), ...repeats, ...commandsFor(laterTasks), ...commandsFor(tasks).reverse()];
   }
 
   /** Whether the step lets the learner use a kind of control. @param {string} control */

@@ -47,6 +47,14 @@ test("any other command gets an answer, too, and the next step starts with the s
   assert.equal(page.app.run.timeline.at("node", "n3", Infinity).slow, 1);
 });
 
+test("the button that a task names stays until the task is done", async () => {
+  const page = await openAt("write", 1, "five-masters");
+  for (const node of ["n1", "n2", "n3"]) await act(page, { type: "crash", node });
+  await act(page, { type: "write", client: "A", key: "x", value: "apple" }, 500);
+  await until(() => page.scene.operations[0]?.[1].outcome === "fail");
+  await page.shows("[data-client=A] [data-do=write]", "apple");
+});
+
 test("time stops for the prediction, and the text tells the result only after the run", async () => {
   const page = await openAt("phone", 2, EGGS);
   const outcome = () => page.app.run.timeline.operationsBy(Infinity, 1)[0][1].outcome;
