@@ -43,6 +43,8 @@ const questionAt = (place) =>
 const openUpcoming = startQuestions({
   count: questions.length,
   showsAllRuns: true,
+  // The first question is about the cause.
+  hidesReplicas: (place) => place === 0,
   upcoming: () => (choices.length < questions.length ? choices.length : -1),
   load: async (place) => questionAt(place),
   async check(place, _question, choice) {

@@ -2,6 +2,7 @@
  * A few questions in a row: at the end of a chapter, or in an assignment.
  *
  * @import { AssignedQuestion, QuestionCard, Sentence, WorksheetView } from "../wire.js"
+ * @import { Picture } from "../model/picture_types.js"
  * @typedef {Pick<AssignedQuestion, "card"> & Partial<AssignedQuestion>} Question one of the course starts with its card
  *
  * @typedef {object} HandQuestion one that's worked by hand
@@ -24,6 +25,7 @@
  * @property {(place: number) => void} [onReview] the learner is leaving for that lesson
  * @property {(isOver: boolean) => void} onDraw
  * @property {boolean} [showsAllRuns] after the answer, picking any choice plays its run from the beginning
+ * @property {(place: number) => boolean} [hidesReplicas] whether it would give the answer away which nodes are replicas
  * @property {(text: string) => unknown} [markUp] returns a situation or an explanation as it's shown
  */
 import { html, keyed, nothing } from "lit";
@@ -150,6 +152,10 @@ export function startQuestions(source) {
     const timeline = new Timeline();
     timeline.begin(answer?.changes ?? card.changes, card.from_us);
     const at_us = answer && source.showsAllRuns ? card.from_us : card.at_us;
+    // A decision's situation tells of what comes after its picture. The usual caption would seem to contradict it.
+    const isBeforeSituation = card.situation && !answer && !source.showsAllRuns;
+    playback.app.question = isBeforeSituation ? t("question.start") : "";
+    playback.app.describe = !answer && source.hidesReplicas?.(current.place) ? withoutReplicaMarks : undefined;
     playback.show({ timeline }, { to_us: answer?.until_us ?? card.at_us }, at_us);
     if (answer) playback.play({ within_ms: RUN_MS });
   }
@@ -296,6 +302,16 @@ export function startQuestions(source) {
 
 /** Say why an assigned question gives no point; "": it does, or it isn't assigned. @param {Question | HandQuestion} question */
 const noPointText = ({ why_no_point }) => (why_no_point ? t(`assignment.no_point.${why_no_point}`) : "");
+
+/** @param {Picture} picture @returns {Picture} */
+function withoutReplicaMarks(picture) {
+  const nodes = picture.nodes.map((node) => ({
+    ...node,
+    isHome: false,
+    standing: node.standing === "aside" ? "empty" : node.standing,
+  }));
+  return { ...picture, nodes };
+}
 
 /** Say what the stage shows when a question is asked; "": it has no cluster. @param {QuestionCard} card */
 function clusterAt({ changes, at_us }) {

@@ -1,7 +1,7 @@
 /** An incident as a case: its symptom, its cause, and its fixes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage } from "../../support/page/page.js";
+import { openPage, until } from "../../support/page/page.js";
 
 const showsCase = (page) => page.all("g.node").length > 0;
 const openCase = () => openPage("incidents/two-copies", { isReady: showsCase });
@@ -16,11 +16,14 @@ test("the symptom comes first, and the report last, also after a reload", async 
   const page = await openCase();
   await page.shows("#caption", "Ben’s read fails");
   await page.gone("#ending");
+  const namesReplicas = () => page.texts("g.node").join().includes("replica");
+  assert.ok(!namesReplicas());
   for (const value of ["two_copies", "three_copies"]) {
     await page.gone("#verdict b");
     await pick(page, value);
     await page.press("#go", "Check");
     await page.shows("#verdict", "That’s right.");
+    if (value === "two_copies") await until(namesReplicas);
     await page.press("#go");
   }
   await page.shows("#ending", "From a report on Grafana Mimir");
