@@ -36,6 +36,13 @@ COVERED = """() => {
   }).map((text) => text.textContent);
 }"""
 
+# Controls that reach into the caption's box, where a long headline would be.
+ON_CAPTION = """() => {
+  const { top } = document.querySelector("#caption").getBoundingClientRect();
+  return [...document.querySelectorAll("#end-presenting, #again, #present-tools, .strategy")]
+    .filter((control) => control.getBoundingClientRect().bottom > top).map(({ id, className }) => id || className);
+}"""
+
 ENDED = "document.fullscreenElement === null && !document.documentElement.classList.contains('presenting')"
 
 
@@ -54,6 +61,7 @@ def test_everything_fits_and_is_large_until_the_presentation_ends(server: Server
     assert page.evaluate(CUT_OFF) == []
     expect(page.locator(".stage-actions").first).to_be_visible()
     assert page.evaluate(COVERED) == []
+    assert page.evaluate(ON_CAPTION) == []
     page.click("#end-presenting")
     # The page gets the event slightly later.
     page.wait_for_function(ENDED)
