@@ -14,7 +14,7 @@ from engine.checks.judge import is_evidence
 from engine.checks.recorder import Event, Recorder, from_events
 from engine.checks.stale_reads import LiveStaleReads
 from engine.model.changes import AnswerState, Change, ClusterState, OperationState
-from engine.model.commands import Command, Configure, Gossip
+from engine.model.commands import Command, Configure, Gossip, as_new
 from engine.model.units import MS, SECOND, Us
 from engine.protocols import BUILT_IN
 from quorumscope._interrupts import deferred_interrupt
@@ -134,6 +134,7 @@ class LoggedRun:
         """Run a command now, and log it. Raises Refused like the engine."""
         if type(command) is Configure and _selects_own_protocol(command):
             self.with_details()
+        command = as_new(command)
         simulation = self.cluster.simulation
         # As in a room, a command comes after whatever is due at its time, such as the start of a script.
         now_us = simulation.now_us

@@ -46,6 +46,7 @@ class Protocol:
         has_compare_and_set: Whether it can run an operation that ``compares``.
         has_dates: Whether its data ages. A write can then have a ``ttl_us``, a learner can skip time, and roles are
             ``configured`` when their clock is set.
+        gossips_data: Whether its real system exchanges data in the background. If not, traffic starts no gossip.
         is_portable: Whether a cluster with data can switch between it and another such protocol. See ``take_over``.
         commands: The further commands that it offers, such as ``Repair``. See ``run``.
         storage: The class of the disks.
@@ -64,6 +65,7 @@ class Protocol:
     can_change_members: ClassVar[bool] = False
     has_compare_and_set: ClassVar[bool] = False
     has_dates: ClassVar[bool] = False
+    gossips_data: ClassVar[bool] = True
     is_portable: ClassVar[bool] = False
     commands: ClassVar[tuple[type[ProtocolCommand], ...]] = ()
     storage: ClassVar[type[Storage]] = Storage

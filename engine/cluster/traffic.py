@@ -1,4 +1,4 @@
-"""Traffic: on a steady beat, the first client writes, the second one reads right after that, and one node gossips.
+"""Traffic: on a steady beat, the first client writes, the second one reads right after that, and a node may gossip.
 
 Unlike in a workload, each turn waits for the one before it (closed loop). So people can follow every request.
 """
@@ -53,6 +53,7 @@ class TrafficGenerator:
         self._schedule = schedule
         self._journal = journal
         self.state: TrafficState | None = None
+        self._is_faithful = True
         self._had_to_stop = False
         self.awaited: dict[str, str] = {}
         self._turn: Turn = "write"
@@ -80,6 +81,7 @@ class TrafficGenerator:
             if self.state:
                 self._stop(command.reason)
             return
+        self._is_faithful = command.faithful
         before = self.state
         if before is None:
             self._start()
@@ -262,9 +264,10 @@ class TrafficGenerator:
         return self._in_turn([node for node in home if node not in avoided])
 
     def _gossip(self) -> None:
-        """Let one node gossip, unless all of them do that by themselves."""
+        """Let one node gossip, unless all of them do that by themselves, or none would in the real system."""
         self._find_avoided_nodes()
-        if self._cluster.settings.gossip_every_us:
+        may_gossip = self._cluster.protocol.gossips_data or not self._is_faithful
+        if self._cluster.settings.gossip_every_us or not may_gossip:
             return
         # The last nodes are the farthest from the writer.
         nodes = [*self._missed_out, *self._in_turn(list(reversed(self._cluster.nodes)))]

@@ -288,13 +288,14 @@ class Traffic(_Command, frozen=True, tag="traffic"):
     """Let the cluster run by itself, change the pace of that, or turn it ``off``. It replaces a workload.
 
     In each beat of 7.5 ms, the first client writes ``key``, the second one reads it 0.3 ms after that outcome, and one
-    node gossips. Slow requests stretch the beat, but none is awaited for more than four. The pace ``fast`` lasts for
-    200 requests, which a room shows 60 times as fast. Nothing else differs. After 3,000 beats, the traffic stops.
-    It keeps its first ``key`` until it's turned off.
+    node gossips, if the strategy's real system spreads data that way. Cassandra doesn't. Slow requests stretch the
+    beat, but none is awaited for more than four. The pace ``fast`` lasts for 200 requests, which a room shows 60 times
+    as fast. Nothing else differs. After 3,000 beats, the traffic stops. It keeps its first ``key`` until it's off.
 
     A room sets the other fields. While it compares two clusters, their beats begin at the multiples of
     ``shared_beat_us``. If it has to turn the traffic off, it gives a ``reason``. That isn't refused if this cluster
-    has already stopped, because the other one may still run.
+    has already stopped, because the other one may still run. Every new command is ``faithful``, whatever you pass.
+    Those in the logs of version 4.0 aren't, and gossip with any strategy.
 
     Refusals: ``no_traffic``, ``ran_too_long``, ``unsupported``.
     """
@@ -303,6 +304,7 @@ class Traffic(_Command, frozen=True, tag="traffic"):
     key: Key = "x"
     shared_beat_us: Annotated[Us, Meta(ge=1_000, le=SECOND)] | None = None
     reason: Literal["beats", "memory"] | None = None
+    faithful: bool = False
 
 
 class AddClient(_Command, frozen=True, tag="add_client"):
@@ -645,3 +647,10 @@ ProtocolCommand: TypeAlias = Repair | Compact | Mishandle
 """The commands that the cluster hands to its protocol: see ``Protocol.commands``."""
 
 COMMANDS: tuple[type[Command], ...] = get_args(Command)
+
+
+def as_new[Given](command: Given) -> Given | Traffic:
+    """Return a command that's about to enter a log, with today's behavior. A field's default is what old logs meant."""
+    if isinstance(command, Traffic) and command.pace != "off":
+        return structs.replace(command, faithful=True)
+    return command

@@ -1,7 +1,8 @@
 """Traffic, which the page calls “Let it run”, and the strip that shows what happens to many requests.
 
-A *beat* is one write, one read, and one node's gossip. The *strip* is the recent past: a *mark* for each request, or a
-*bar* for many of them, and a *lane* for each node. A *phase* lasts from one change of the cluster to the next.
+A *beat* is one write, one read, and usually one node's gossip. The *strip* is the recent past: a *mark* for each
+request, or a *bar* for many of them, and a *lane* for each node. A *phase* lasts from one change of the cluster to the
+next.
 
 Each part of the strip is an entity that has its own times, and exists as long as it's recent. So the state of one
 moment is enough to draw all of it.

@@ -55,6 +55,13 @@ def test_nodes_that_gossip_by_themselves_get_no_turn() -> None:
     assert Running(gossip_every_us=60_000_000).wait(3).gossips == []
 
 
+def test_traffic_only_gossips_while_the_strategys_real_system_does() -> None:
+    run = Running(strategy="cassandra").wait(2)
+    assert run.gossips == []
+    assert len(run.do(Configure(strategy="coordinator")).wait(2).gossips) == 2
+    assert len(run.do(Configure(strategy="cassandra")).wait(2).gossips) == 2
+
+
 def test_a_client_soon_avoids_a_coordinator_that_is_down() -> None:
     run = Running(strategy="coordinator").do(Crash("n1"), Freeze("n2"), 500_000)
     assert {operation.via for operation in run.operations[2:]} == {"n3", "n4", "n5"}

@@ -22,7 +22,7 @@ import msgspec
 from flask_socketio import SocketIOTestClient
 
 from engine import SCENARIOS
-from engine.model.commands import Traffic
+from engine.model.commands import Traffic, as_new
 from engine.model.outcomes import Refused
 from tests.fuzz.frames import ViewerState
 from tests.fuzz.packets import FAULTS, WITHOUT_LIMITS, Wrong
@@ -467,7 +467,7 @@ def _stands_for(logged: RoomCommand, requested: object) -> bool:
     """Return true if a log's command is the one that was sent. A room sets the beat, and no viewer gives a reason."""
     command = msgspec.convert(requested, RoomCommand)
     if isinstance(command, Traffic) and isinstance(logged, Traffic):
-        command = msgspec.structs.replace(command, reason=None, shared_beat_us=logged.shared_beat_us)
+        command = msgspec.structs.replace(as_new(command), reason=None, shared_beat_us=logged.shared_beat_us)
     return bool(logged == command)
 
 

@@ -22,7 +22,7 @@ class Running:
         self.sim = Simulation(structs.replace(scenario, settings=combined(scenario.settings, settings)), seed)
         self._cluster = MonitoredCluster(self.sim)
         self.changes: list[Change] = []
-        self.do(first or Traffic("steady"))
+        self.do(first or Traffic("steady", faithful=True))
 
     def do(self, *steps: Command | int) -> Running:
         """Apply commands. A number is a time in µs to advance to."""

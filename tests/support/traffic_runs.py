@@ -8,7 +8,7 @@ from msgspec import structs
 
 from engine import Scenario
 from engine.model import commands
-from engine.model.commands import Configure, Traffic
+from engine.model.commands import Configure, Traffic, as_new
 from engine.model.guarantees import LOST_DISKS, Rule
 from engine.model.traffic import BEAT_US, SHARED_BEAT_US, beat_for
 from engine.scenarios.starts import STARTS, in_sandbox
@@ -60,7 +60,7 @@ class TrafficRun(Run):
 
     def traffic(self, pace: Any) -> Traffic:
         """Return the command as a room would pass it on."""
-        return Traffic(pace, shared_beat_us=beat_for(self.settings, SHARED_BEAT_US) if self.compared else None)
+        return as_new(Traffic(pace, shared_beat_us=beat_for(self.settings, SHARED_BEAT_US) if self.compared else None))
 
 
 def _turn_on(run: TrafficRun) -> Iterator[Step]:

@@ -15,7 +15,7 @@ from engine import SCENARIOS, Scripted
 from engine.checks.history import Note
 from engine.cluster import declared_settings
 from engine.model.changes import ClusterState, GoalState, HintState, MessageState, OperationState
-from engine.model.commands import Configure, Traffic, combined
+from engine.model.commands import Configure, Traffic, as_new, combined
 from engine.model.goals import EventKind, Goal, Kind, problems
 from engine.model.outcomes import Refused, validated
 from engine.model.spelling import suggestion
@@ -237,6 +237,8 @@ class EmbedReplay:
             self.run = Run(self.row)
             self._play(numbered, branches_us)
 
+        if (moves or options.running) and (renewal := self.run.traffic_renewal):
+            self._make([Scripted(branches_us, renewal)])
         self._make(move for move in moves if move.at_us < end_us)
         self._advance(end_us)
         if options.running and not self.run.traffic:
@@ -269,7 +271,7 @@ class EmbedReplay:
     def _make(self, moves: Iterable[Scripted]) -> None:
         for move in moves:
             self._advance(move.at_us)
-            command = msgspec.json.encode(self.run.as_requested(move.command)).decode()
+            command = msgspec.json.encode(as_new(self.run.as_requested(move.command))).decode()
             entry = Entry(self.run.seq + 1, move.at_us, NOBODY, command)
             self._play([entry], move.at_us)
             self.entries.append(entry)

@@ -86,6 +86,8 @@ def _with_traffic_ahead(row: RoomRow, entries: list[Entry], end_us: Us) -> tuple
     run = replay(row, entries, end_us)
     if not run.traffic:
         entries.append(run.apply(NOBODY, run.as_requested(Traffic("steady"))))
+    elif renewal := run.traffic_renewal:
+        entries.append(run.apply(NOBODY, renewal))
     for until_us in times_ahead(run):
         replay(row, (), until_us, run=run)
     return entries, run.now_us

@@ -192,6 +192,8 @@ class Room(Loaded):
         # The command is accepted, even if the correction isn't. Then the clock tries again.
         with suppress(Refused):
             self._correct_traffic(wall_s)
+            if renewal := self.run.traffic_renewal:
+                self._apply("room", renewal, wall_s)
         return accepted
 
     def _correct_traffic(self, wall_s: float) -> None:

@@ -89,7 +89,7 @@ class Sharing:
                     branch_log.append(self._run_command(run, actor, comparison))
             if command is not None:
                 branch_log.append(self._run_command(run, actor, run.as_requested(command)))
-            if correction := run.traffic_correction:
+            if correction := run.traffic_correction or run.traffic_renewal:
                 with suppress(Refused):
                     branch_log.append(run.apply("room", correction))
             if running not in (None, run.pace.running):

@@ -18,8 +18,22 @@ from msgspec import structs
 from engine import Scenario, Scripted, Simulation
 from engine.checks.history import Note, clipped
 from engine.checks.monitored import SLICE, MonitoredCluster
+from engine.cluster.protocol import protocol_of
 from engine.model.changes import Change, MessageState, NoteState
-from engine.model.commands import AddNode, Command, Configure, OperationCommand, Traffic, combined
+from engine.model.commands import (
+    AddNode,
+    Command,
+    Compact,
+    Configure,
+    Gossip,
+    OperationCommand,
+    Promote,
+    Repair,
+    SkipTime,
+    Traffic,
+    as_new,
+    combined,
+)
 from engine.model.outcomes import ProtocolError, Refused
 from engine.model.settings import named
 from engine.model.traffic import FAST_SPEEDUP, SHARED_BEAT_US, TrafficState, TrafficStopState, beat_for, far_speedup
@@ -231,6 +245,7 @@ class Run:
         self.stops: tuple[Stop, ...] = ()
         self.work = 0
         self.has_had_traffic = False
+        self._is_traffic_faithful = False
         self._scenario_bytes = _BYTES_PER_CLUSTER + _BYTES_PER_SCENARIO_CHARACTER * len(room.scenario)
         # Each command so far with its time, so that a new comparison cluster can catch up.
         self._past: list[tuple[Us, RoomCommand, Route | None]] = []
@@ -281,6 +296,15 @@ class Run:
             return None
         # This also ends a fast-forward, whose length was planned for the other beat.
         return Traffic("steady", shared_beat_us=self._shared_beat_us)
+
+    @property
+    def traffic_renewal(self) -> Traffic | None:
+        """The command that ends an old log's false gossip once someone continues its run, or None if there's none."""
+        if self.traffic is None or self._is_traffic_faithful:
+            return None
+        if all(protocol_of(cluster.simulation.settings).gossips_data for cluster in self.clusters):
+            return None
+        return Traffic(self.traffic.pace, shared_beat_us=self._shared_beat_us, faithful=True)
 
     @property
     def _has_only_one_had_its_beats(self) -> bool:
@@ -363,6 +387,7 @@ class Run:
         Raises:
             Refused: log_full, protocol_failed, one of the codes in the command's docstring, or like ``check_size``.
         """
+        command = as_new(command)
         at_us = self.next_event_us if isinstance(command, Step) else self.now_us
         if at_us is None:
             raise Refused("nothing_scheduled")

@@ -88,6 +88,8 @@ class Cassandra(Coordinated):
         *("write_level", "read_level", "hint_window_us", "detect_after_us", "speculate_after_us", "moves_data"),
         "serial_level",
     )
+    # Its gossip only spreads the state of nodes. A replica that has missed a write needs a hint, a read, or a repair.
+    gossips_data = False
     transfers = staticmethod(strict_transfers)
     storage = CassandraStorage
     guarantees = CassandraGuarantees()
