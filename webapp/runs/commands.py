@@ -105,6 +105,9 @@ class Compare(Struct, frozen=True, tag_field="type", tag="compare", forbid_unkno
     The second cluster has the same scenario, randomness, and commands from the start. It keeps these settings, whatever
     is configured later. It replaces an earlier one. If ``settings`` is null, the comparison ends.
 
+    It skips a command that it would refuse. If only the first cluster would refuse ``promote``, ``gossip``, ``repair``,
+    ``compact``, or ``skip_time``, that one skips it instead.
+
     Refusals: ``nothing_compared``, ``nothing_to_change``, ``too_long``, and any that configuring these settings would
     get.
     """

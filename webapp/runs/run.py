@@ -87,6 +87,9 @@ SPREAD = 0.4
 # At the usual speed, a beat of the traffic lasts this many seconds.
 BEAT_S = 5
 
+# One side of a comparison may be able to run these while the other can't, such as a promotion if only one has a leader.
+# The clusters still have the same nodes and operations afterward.
+_ONE_SIDED = Promote | Gossip | Repair | Compact | SkipTime
 
 # A message's type, source, target, and operation. Its ID can mean another message in a comparison cluster.
 Route = tuple[str, str, str, str | None]
@@ -393,7 +396,7 @@ class Run:
             raise Refused("nothing_scheduled")
         self._check(command)
         if not isinstance(command, PaceCommand | Compare):
-            self.first.simulation.check(command)
+            self._check_in_cluster(command)
         self.check_growth(command)
         if self.seq >= LOG_MAX:
             raise Refused("log_full", max=LOG_MAX)
@@ -411,6 +414,28 @@ class Run:
                 break
         self._execute(at_us, command, comparison)
         return entry
+
+    def _check_in_cluster(self, command: Command) -> None:
+        """Raise Refused if the first cluster can't run a command, unless it's only meant for the comparison cluster."""
+        if self.comparison and self._passes_over_first(command):
+            try:
+                self.comparison.simulation.check(command)
+                return
+            except Refused as refused:
+                # Give the reason of the cluster that has such a command at all.
+                if refused.code not in ("no_leader_here", "unsupported"):
+                    raise
+        self.first.simulation.check(command)
+
+    def _passes_over_first(self, command: Command) -> bool:
+        """Return True if a command is left to the comparison cluster, because the first one would refuse it."""
+        if not isinstance(command, _ONE_SIDED) or not (self.comparison or self._postponed):
+            return False
+        try:
+            self.first.simulation.check(command)
+        except Refused:
+            return True
+        return False
 
     def check_size(self) -> None:
         """Raise Refused (too_many_keys or too_many_vnodes) if the run is too large for a room."""
@@ -612,9 +637,11 @@ class Run:
         elif isinstance(command, Compare):
             self.comparison = comparison
         else:
-            self.first.simulation.apply(command)
+            if not self._passes_over_first(command):
+                self.first.simulation.apply(command)
             if isinstance(command, Traffic):
                 self.has_had_traffic = True
+                self._is_traffic_faithful = command.faithful
                 self._fast_speed = None
             if isinstance(command, OperationCommand):
                 self._keys.add(command.key)
