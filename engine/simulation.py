@@ -49,7 +49,7 @@ class Simulation:
 
         Args:
             has_details: Without details, the same run is faster. But it has no digest, and its changes may lack
-                the messages, the replicas, and the notes and answers of operations.
+                the messages, the replicas, the rankings, and the notes and answers of operations.
         """
         _check_form(scenario, Scenario)
         if type(seed) is not int or not 0 <= seed <= SEED_MAX:

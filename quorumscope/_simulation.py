@@ -273,7 +273,7 @@ class Simulation(Shortcuts, ShowsReplay):
         if kind not in _KINDS:
             reason = f"Expected one of {', '.join(_KINDS)}. {_advice.READ}"
             raise Refused("invalid", "kind", reason=reason)
-        if kind in ("message", "operation", "coordination", "replicas", "superseded", "transfer"):
+        if kind in ("message", "operation", "coordination", "replicas", "superseded", "ranking", "transfer"):
             self._run.with_details()
         return self._engine.get(kind, entity)
 

@@ -1,6 +1,5 @@
 """What both Python and the page have to do. tests/page/rules/shared_cases.test.js runs the same tables."""
 
-from itertools import pairwise
 from typing import Any
 
 import msgspec
@@ -9,14 +8,13 @@ from msgspec import structs
 
 from engine import SCENARIOS, Simulation
 from engine.model.changes import MessageState, OperationState, WorkloadState
-from engine.model.values import Version
 from tests.support import ROOT
 from webapp.i18n.catalog import Language, narrate
 from webapp.lessons.lesson import has_settled
 
 
-def table(name: str, form: Any = Any) -> Any:
-    return msgspec.json.decode((ROOT / "tests" / "support" / "data" / f"{name}.json").read_bytes(), type=form)
+def table(name: str) -> Any:
+    return msgspec.json.decode((ROOT / "tests" / "support" / "data" / f"{name}.json").read_bytes())
 
 
 NOTES = table("notes")
@@ -39,7 +37,3 @@ def test_whether_the_next_move_of_a_lesson_can_begin(case: dict[str, Any]) -> No
     if case["has_workload"]:
         states.append(WorkloadState(rate=10, read_share=0.5, keys=1))
     assert has_settled(states, case["next_event_s"]) == case["settled"]
-
-
-def test_versions_are_listed_from_the_lowest() -> None:
-    assert all(lower < higher for lower, higher in pairwise(table("versions", list[Version])))

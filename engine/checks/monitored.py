@@ -10,6 +10,7 @@ from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.read_reports import LiveReadReports
 from engine.checks.sessions import LiveSessions
 from engine.checks.strip import LiveStrip
+from engine.checks.write_reports import LiveWriteReports
 from engine.model.changes import Change, GoalState
 from engine.model.units import Us
 from engine.model.values import Version
@@ -41,6 +42,7 @@ class MonitoredCluster:
         self.work = 0
         self._verdict = LiveVerdict()
         self._reads = LiveReadReports()
+        self._writes = LiveWriteReports()
         self._guarantees = LiveGuarantees()
         self._doubts = LiveDoubts()
         self._sessions = LiveSessions()
@@ -93,6 +95,7 @@ class MonitoredCluster:
         for check in (self._reads, self._sessions, self._verdict, self._guarantees):
             check.forget(needed)
         self._reads.keep_findings(simulation.has_operation)
+        self._writes.keep_findings(simulation.has_operation)
         self.forgot_at = simulation.operation_count
         self._kept_count = len(parts) + OBJECTS_PER_WRITE * self._reads.write_count
 
@@ -105,6 +108,8 @@ class MonitoredCluster:
         checks = self._reads, self._sessions, self._verdict, self._guarantees, self._doubts, self._strip, self._goals
         for check in checks:
             changes = check.watch(changes)
+        # No check and no goal needs the reports on writes.
+        changes = self._writes.watch(changes)
         self._undrained += changes
 
         match_cost_before = self._match_cost
@@ -126,8 +131,9 @@ class MonitoredCluster:
     def present(self) -> list[Change]:
         """Return the latest version of every existing entity."""
         self._gather()
-        reads = [read for read in self._reads.present() if self.simulation.has_operation(read.id)]
-        entities = [*self.simulation.snapshot(), *reads, *self._sessions.present(), *self._guarantees.present()]
+        latest = *self._reads.present(), *self._writes.present()
+        reports = [report for report in latest if self.simulation.has_operation(report.id)]
+        entities = [*self.simulation.snapshot(), *reports, *self._sessions.present(), *self._guarantees.present()]
         if verdict := self._verdict.present():
             entities.append(verdict)
         return entities + self._doubts.present() + self._strip.present() + self._goals.present()

@@ -118,12 +118,10 @@ class QuorumTracker:
             return None
         state = pending.state
         protocol = protocol_of(pending.settings)
-        # A client that has already tried another node may still get its answer from the first one.
-        has_answer = state.via and state.outcome == "ok" and state.answers
-        coordinator = state.answers[-1].node if has_answer else state.via
+        coordinator = coordinator_of(state)
         role = self._nodes[coordinator].role if coordinator in self._nodes else None
         origin = coordinator, role, pending.settings, pending.epoch
-        if protocol.has_leader and reads(state.type) and coordinator and has_answer:
+        if protocol.has_leader and reads(state.type) and coordinator and state.outcome == "ok" and state.answers:
             return CountedAnswers({coordinator: state.answers[-1]}, 1, (coordinator,), UNSET, *origin)
 
         fan_out = pending.fan_outs.get(coordinator)
@@ -131,7 +129,7 @@ class QuorumTracker:
         if fan_out is None or not has_quorums:
             return None
         contacted = tuple({*fan_out.asked, *(answer.node for answer in fan_out.answers)})
-        return CountedAnswers(_answers_that_count(fan_out), fan_out.needed, contacted, fan_out.level, *origin)
+        return CountedAnswers(answers_that_count(fan_out), fan_out.needed, contacted, fan_out.level, *origin)
 
     def overlap(
         self, write: CountedAnswers, read: CountedAnswers, both: tuple[str, ...], *, was_ok: bool
@@ -169,13 +167,20 @@ class QuorumTracker:
         return QuorumOverlap("sloppy" if w + r > n else "too_small", both, n, w, r)
 
 
+def coordinator_of(state: OperationState) -> str | None:
+    """Return the node that has answered an operation, or else the one that it was sent to. None: there's none."""
+    # A client that has already tried another node may still get its answer from the first one.
+    has_answer = state.via and state.outcome == "ok" and state.answers
+    return state.answers[-1].node if has_answer else state.via
+
+
 def _is_main_round(state: _FanOut) -> bool:
     if isinstance(state, CoordinationState) and state.steps:
         return state.steps[-1] == ("read" if reads(state.type) else "commit")
     return state.round == 1
 
 
-def _answers_that_count(fan_out: _FanOut) -> dict[str, Answer]:
+def answers_that_count(fan_out: _FanOut) -> dict[str, Answer]:
     """Return the answers of a fan-out's current round that count toward its quorum."""
     kind = "value" if reads(fan_out.type) else "ack"
     answers = [answer for answer in fan_out.answers if answer.reply_kind == kind and answer.round == fan_out.round]

@@ -9,6 +9,7 @@ import msgspec
 from msgspec import structs
 
 from engine.kernel.packing import Packed, packed, unpacked
+from engine.kernel.rankings import RANKED_KINDS, Rankings
 from engine.model.changes import (
     AnswerState,
     Change,
@@ -210,8 +211,8 @@ class Journal:
     To keep the simulation fast, it only appends lines. They become changes when someone reads them.
 
     Attributes:
-        has_details: Whether it has the messages, the replicas, and the notes and answers of operations. They are most
-            of a run's changes. Without them, there is no digest.
+        has_details: Whether it has the messages, the replicas, the rankings, and the notes and answers of operations.
+            They are most of a run's changes. Without them, there is no digest.
         keys_to_compare: The keys whose records with version vectors have changed during the current event.
     """
 
@@ -220,6 +221,7 @@ class Journal:
         self.has_details = has_details
         self._own_defaults = own_defaults
         self._world = World()
+        self._rankings = Rankings()
         # Other parts keep a reference to ``lines.append``, so this list is cleared, never replaced.
         self.lines: list[_Line] = []
         self._settled: list[Change] = []
@@ -272,6 +274,10 @@ class Journal:
                 elif change.kind not in _DERIVED:
                     hashed.append(change)
             changes.append(change)
+            # A ranking follows from the other changes, so the digest leaves it out.
+            if change.kind in RANKED_KINDS and self.has_details and (ranking := self._rankings.observe(change)):
+                world.record(ranking)
+                changes.append(ranking)
         self.lines.clear()
         if self.has_details:
             self._add_to_digest(hashed)

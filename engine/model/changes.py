@@ -259,6 +259,19 @@ class SupersededState(Struct, frozen=True, gc=False, tag_field="kind", tag="supe
     writes: tuple[str, ...]
 
 
+class RankingState(Struct, frozen=True, gc=False, tag_field="kind", tag="ranking"):
+    """The order of a key's versions, or of its ballots in Paxos. The id is ``versions/key`` or ``ballots/key``.
+
+    ``versions`` lists those that nodes have, and recent ones whose rank is new, the highest first. ``ranks`` has the
+    place of each among all that the key has had, from 1 for the lowest. One that's no longer listed keeps its rank.
+    With version vectors, a higher one isn't a newer one.
+    """
+
+    kind: ClassVar[str] = "ranking"
+    versions: tuple[Version, ...]
+    ranks: tuple[int, ...]
+
+
 class PartitionState(Struct, frozen=True, tag_field="kind", tag="partition"):
     """A partition of the network into groups that cannot reach each other. The id is always ``partition``."""
 
@@ -676,6 +689,39 @@ class ReadReportState(Struct, frozen=True, gc=False, tag_field="kind", tag="read
     replied_us: Us | UnsetType = UNSET
 
 
+class WriteQuorum(Struct, frozen=True, gc=False):
+    """What was ``counted`` for a write. It had ``have`` of the ``needed`` answers, at this ``level``.
+
+    - acks: acknowledgments. Those of the ``nodes`` came in time.
+    - versions: replies to the question that comes first. The value wasn't sent yet.
+    - hint: nothing, because the level ANY is OK without a replica.
+    """
+
+    counted: Literal["acks", "versions", "hint"]
+    nodes: tuple[str, ...]
+    have: int
+    needed: int
+    level: Level | None = None
+
+
+Hindrance: TypeAlias = Literal["down", "frozen", "cut", "silent"]
+"""Why a node didn't answer a write. If it was silent, the write timed out, and no fault explains that."""
+
+
+class WriteReportState(Struct, frozen=True, gc=False, tag_field="kind", tag="write_report"):
+    """Why a write has ended as it did. It has the same id as its operation.
+
+    There's no ``quorum`` if no coordinator began it, if another node has answered for that one, or if Paxos didn't
+    succeed. ``hindrances`` has the nodes that didn't answer the ``sender``, each with the cause. That's the client or
+    the coordinator that asked the replicas. If the outcome is unknown, it's the client.
+    """
+
+    kind: ClassVar[str] = "write_report"
+    quorum: WriteQuorum | None
+    sender: str
+    hindrances: dict[str, Hindrance]
+
+
 BreachCause: TypeAlias = Literal[
     "outranked", "expired", "few_nodes", "not_applied", "promoted", "wiped", "purged", "mishandled", "settings"
 ]
@@ -785,6 +831,7 @@ State: TypeAlias = (
     | AcceptorState
     | ReplicasState
     | SupersededState
+    | RankingState
     | PartitionState
     | LinkState
     | MessageState
@@ -805,6 +852,7 @@ State: TypeAlias = (
     | VerdictState
     | StaleReadState
     | ReadReportState
+    | WriteReportState
     | BrokenGuaranteeState
     | DoubtState
     | MissingState

@@ -12,7 +12,7 @@ import msgspec
 from engine.model.changes import Change
 from tests.support.clients import Entity, apply_change, lasting
 
-OF_AN_OPERATION = ("operation", "coordination", "read_report", "stale_read")
+OF_AN_OPERATION = ("operation", "coordination", "read_report", "write_report", "stale_read")
 
 
 class ViewerState:

@@ -12,10 +12,21 @@ from engine.model.changes import AnswerState, Change, MessageState, NoteState, O
 from engine.model.operations import reads
 from engine.model.units import Us
 
-_OF_OPERATIONS = frozenset({"operation", "coordination", "answer", "read_report", "stale_read"})
+_OF_OPERATIONS = frozenset({"operation", "coordination", "answer", "read_report", "write_report", "stale_read"})
 # These kinds also change with every request. All others are sent with the counts.
 _OF_CLUSTER = frozenset(
-    {"record", "transfer", "superseded", "hint", "session", "verdict", "broken_guarantee", "doubt", "missing"}
+    {
+        "record",
+        "transfer",
+        "superseded",
+        "ranking",
+        "hint",
+        "session",
+        "verdict",
+        "broken_guarantee",
+        "doubt",
+        "missing",
+    }
 )
 
 

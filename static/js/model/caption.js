@@ -58,6 +58,7 @@ import {
   nameWithoutVersion,
   nodeNames,
   notesWith,
+  siblingsOn,
   valueName,
   whoIsBehind,
   whoIsDown,
@@ -121,15 +122,28 @@ function startCaption(picture, emptyDetail) {
  * @param {Caption} first @param {Caption} second @param {readonly string[]} titles @returns {Caption}
  */
 export function captionOfBoth(first, second, [left = "", right = ""]) {
-  if (captionText(first) === captionText(second))
-    return { ...first, headline: [t("caption.both"), " ", ...first.headline] };
-  const isSame = headlineText(first) === headlineText(second);
-  return {
-    headline: [t("caption.first", { side: left }), " ", ...first.headline, withPeriod("")],
-    detail: t("caption.second", { side: right, sentence: isSame ? second.detail : withPeriod(headlineText(second)) }),
-    staleRead: first.staleRead,
-  };
+  if (headlineText(first) !== headlineText(second))
+    return {
+      headline: [t("caption.first", { side: left }), " ", ...first.headline, withPeriod("")],
+      detail: t("caption.second", { side: right, sentence: withPeriod(headlineText(second)) }),
+      staleRead: first.staleRead,
+    };
+
+  // A detail continues its headline, so only a headline may follow a bare title. “One leader · It keeps…” would mislead.
+  const differences = [differenceOf(left, first, second), differenceOf(right, second, first)];
+  const detail = joinSentences(differences) || first.detail;
+  return { ...first, headline: [t("caption.both"), " ", ...first.headline], detail };
 }
+
+/** Return the first thing that only one side's detail says; "": nothing. @param {string} side @param {Caption} own @param {Caption} other */
+function differenceOf(side, own, other) {
+  const shared = sentencesIn(other.detail);
+  const sentence = sentencesIn(own.detail).find((text) => !shared.includes(text));
+  return sentence ? t("caption.with_side", { side, sentence }) : "";
+}
+
+/** @param {string} text */
+const sentencesIn = (text) => text.split(/(?<=\.) |(?<=。)/);
 
 /** Return a caption's headline as plain text. @param {Caption} caption */
 export function headlineText({ headline }) {
@@ -510,7 +524,12 @@ function describeWrite(picture, write) {
   const acks = write.isHinted ? t("caption.hinted", facts) : aboutNodes(acksCode, quorum, facts);
   const local = scopeOf(write) === "local" && !picture.hidesThreshold && t("caption.level.near_write", facts);
   const code = sendsWhole(picture.cluster) ? "caption.ok_whole" : "caption.ok";
-  return { code, sentences: [local, acks, ...aboutHints(picture, write)] };
+  const hints = aboutHints(picture, write);
+  const holders = visibleHolders(picture, write);
+  const siblings = siblingsOn(picture.nodes.filter(({ id }) => holders.includes(id)));
+  if (!siblings) return { code, sentences: [local, acks, ...hints] };
+  const why = aboutNodes("caption.siblings.why", siblings.nodes);
+  return { code: `${code}.siblings`, sentences: [why, ...hints], facts: { siblings: siblings.count } };
 }
 
 /** Say which nodes get no hint of a write, and which store one. @param {Picture} picture @param {Operation} write */
@@ -869,7 +888,7 @@ function noteCaption(picture, note, suggests) {
 
 /** Make a text's first sentence the headline, and the rest the detail. @param {string} text */
 function captionFromText(text) {
-  const [first = "", ...rest] = text.split(/(?<=\.) |(?<=。)/);
+  const [first = "", ...rest] = sentencesIn(text);
   return caption(withoutPeriod(first), rest);
 }
 

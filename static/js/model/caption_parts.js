@@ -71,6 +71,14 @@ export const valueName = (value) =>
 /** @param {Value} value */
 export const nameWithoutVersion = (value) => valueName({ ...value, version: "" });
 
+/** Return the most siblings that one of some nodes has, and the nodes that have those; null: none has any. @param {NodeCard[]} nodes */
+export function siblingsOn(nodes) {
+  const [most] = nodes.toSorted((a, b) => b.values.length - a.values.length);
+  if (!most || most.values.length < 2) return null;
+  const hasThem = (/** @type {NodeCard} */ { values }) => valuesText(values) === valuesText(most.values);
+  return { count: most.values.length, nodes: idsWhere(nodes, hasThem) };
+}
+
 /** Say which replicas are behind, or have purged their tombstone, and which other nodes have an old copy. @param {Picture} picture */
 export function whoIsBehind({ nodes, cluster, hasKeys, key, tie, missing }) {
   const behind = idsWhere(nodes, ({ standing }) => standing === "behind");

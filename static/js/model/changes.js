@@ -11,7 +11,16 @@ import { labelOf, valueText } from "./setting_names.js";
 const IMPLIED = { strategy: ["quorums", "leader", "settings"], members: ["quorums"], quorums: ["settings"] };
 
 /** Return what a phase's change was about. The first phase is about its quorums, and its faults. @param {PhaseState} phase */
-export function subjectsOf({ subjects, conditions }) {
+export function subjectsOf(phase) {
+  const subjects = changedSubjects(phase);
+  const { leader, down } = phase.conditions;
+  if (!leader || !down.includes(leader)) return subjects;
+  // A leader that's down leads no one, so its outage takes the place of its name.
+  return [...new Set(subjects.map((subject) => (subject === "leader" ? "nodes" : subject)))];
+}
+
+/** @param {PhaseState} phase */
+function changedSubjects({ subjects, conditions }) {
   const implied = subjects.flatMap((subject) => IMPLIED[subject] ?? []);
   if (subjects.length) return subjects.filter((subject) => !implied.includes(subject));
   /** @type {Subject[]} */

@@ -12,7 +12,8 @@
 import { leads, protocolOf, uses } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { typeOf } from "./operations.js";
-import { compare, cutLinks, isCurrent, isRefusal } from "./scene.js";
+import { isSameVersion, ranksAt } from "./ranks.js";
+import { cutLinks, isCurrent, isRefusal } from "./scene.js";
 
 /** How many notes before an operation's end to search for the one that says why it was unavailable. */
 const NOTES_SEARCHED = 50;
@@ -181,9 +182,8 @@ export function ballotsIn({ timeline, scene }, toValue) {
   let allBallots;
   return (ballot, key = scene.key) => {
     allBallots ??= usedBallots(timeline, scene.at_us);
-    const ofKey = allBallots.filter((use) => use.key === key);
-    const value = ofKey.find((use) => compare(use.ballot, ballot) === 0)?.value;
-    const number = ofKey.filter((use) => compare(use.ballot, ballot) < 0).length + 1;
+    const value = allBallots.find((use) => use.key === key && isSameVersion(use.ballot, ballot))?.value;
+    const number = ranksAt(timeline, scene.at_us, key, "ballots")(ballot) || 1;
     return { text: t("value.ballot", { number }), version: "", style: value ? toValue(value, null).style : "none" };
   };
 }

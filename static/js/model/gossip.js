@@ -2,10 +2,10 @@
  * The part of the picture about gossip: which nodes talk, who has learned what, and why an exchange didn't help. It's
  * about the key on the stage, and only uses what has happened so far. So a live run looks the same as its replay.
  *
- * @import { ClusterState, RecordState } from "../wire.js"
+ * @import { RecordState } from "../wire.js"
  * @import { Exchange, Round } from "./exchanges.js"
  * @import { ExchangeView, Gossip, Miss, Picture, Shown, Update } from "./picture_types.js"
- * @import { Flight } from "./timeline.js"
+ * @import { Flight, Timeline } from "./timeline.js"
  *
  * @typedef {Pick<Shown, "scene" | "timeline" | "prepared_us"> & Pick<Picture, "toValue">} Moment
  */
@@ -13,7 +13,8 @@ import { hasSiblings } from "../lib/protocols.js";
 import { endOf, exchangesIn, extraWrites, mayInclude, messageOf, noteBefore, readAt } from "./exchanges.js";
 import { COMMANDED } from "./moves.js";
 import { reads } from "./operations.js";
-import { compare, isRefusal, lastProgress, writesIn } from "./scene.js";
+import { ranksAt } from "./ranks.js";
+import { isRefusal, lastProgress, writesIn } from "./scene.js";
 import { valuesOf } from "./values.js";
 
 /** From this many nodes on, a round is about how far a value has spread, and not about each node. */
@@ -136,15 +137,22 @@ function describeRound(moment, round, exchanges) {
 
 /**
  * Return true if a record has something that another one lacks. Without their vectors, a replaced sibling counts too.
- * @param {ClusterState | null} cluster @param {RecordState | null} record @param {RecordState | null} other
+ * @param {Timeline} timeline @param {number} at_us a moment by which both have been stored
+ * @param {RecordState | null} record @param {RecordState | null} other
  */
-export function isAhead(cluster, record, other) {
+export function isAhead(timeline, at_us, record, other) {
   if (!record || !other) return record !== null;
-  if (!hasSiblings(cluster)) return compare(record.version, other.version) > 0;
+  if (!hasSiblings(timeline.at("cluster", "cluster", at_us))) {
+    const rankOf = ranksAt(timeline, at_us, record.key);
+    return rankOf(record.version) > rankOf(other.version);
+  }
   const [own, theirs] = [record.vectors?.merged, other.vectors?.merged];
   if (!own || !theirs || theirs.gaps.length) return extraWrites(record, other).length > 0;
   return Object.entries(own.highest).some(([writer, count]) => count > (theirs.highest[writer] ?? 0));
 }
+
+/** @param {Moment} moment @param {RecordState | null} record @param {RecordState | null} other */
+const isAheadAt = ({ timeline, scene }, record, other) => isAhead(timeline, scene.at_us, record, other);
 
 /** Return a node's record just before a change. @param {Moment} moment @param {string} node @param {number} order */
 export const recordBefore = ({ timeline, scene }, node, order) =>
@@ -155,7 +163,7 @@ function wasBehind(moment, node, order) {
   const { nodes } = moment.scene;
   if (nodes.find(({ id }) => id === node)?.replica === false) return false;
   const record = recordBefore(moment, node, order);
-  return nodes.some(({ id }) => isAhead(moment.scene.cluster, recordBefore(moment, id, order), record));
+  return nodes.some(({ id }) => isAheadAt(moment, recordBefore(moment, id, order), record));
 }
 
 /** @param {Moment} moment @param {Exchange} exchange @returns {Omit<ExchangeView, "hasLane" | "isProminent">} */
@@ -171,7 +179,7 @@ function describeExchange(moment, exchange) {
   const receivers = { pull: [caller], push: [peer], push_pull: [caller, peer] }[mode];
   const partnerOf = (/** @type {string} */ node) => (node === caller ? peer : caller);
   const canLearn = (/** @type {string} */ node) =>
-    isAhead(moment.scene.cluster, recordBefore(moment, partnerOf(node), order), recordBefore(moment, node, order));
+    isAheadAt(moment, recordBefore(moment, partnerOf(node), order), recordBefore(moment, node, order));
   const isNeedy = (/** @type {string} */ node) => round !== null && wasBehind(moment, node, order);
   const updates = updatesBy(moment, exchange);
   const isOver = last.until_us <= at_us;
@@ -208,7 +216,7 @@ function offerIn(moment, flights) {
   if (!last || !messageOf(last).carried?.includes(moment.scene.key)) return null;
   const { source, target } = messageOf(last);
   const [record, other] = [last, previous].map((flight) => senderRecord(moment, flight));
-  const isHigher = other !== null && !hasSiblings(moment.scene.cluster) && isAhead(moment.scene.cluster, record, other);
+  const isHigher = other !== null && !hasSiblings(moment.scene.cluster) && isAheadAt(moment, record, other);
   return { source, target, values: valuesIn(moment, record), before: valuesIn(moment, other), isHigher };
 }
 
@@ -293,14 +301,14 @@ function whyNoNews(moment, flights, node, partner) {
   const [ownNow, theirsNow] = [node, partner].map((id) => timeline.at("record", `${id}/${scene.key}`, scene.at_us));
   // The partner has lost it before it could push it.
   if (messages.some(({ source, requested }) => source === node && requested?.includes(scene.key))) return "nothing";
-  if (isAhead(scene.cluster, theirs, own)) {
+  if (isAheadAt(moment, theirs, own)) {
     const isShared = scene.nodes.every(({ id, replica }) => replica !== false || ![node, partner].includes(id));
     const isUnnamed = messages.some(({ target, carried }) => target === node && mayInclude(carried, scene.key));
     // Nodes only compare the keys that both are replicas of, and only where their Merkle trees have differed.
-    return (isShared && isUnnamed) || !isAhead(scene.cluster, theirs, ownNow) ? "known" : "skipped";
+    return (isShared && isUnnamed) || !isAheadAt(moment, theirs, ownNow) ? "known" : "skipped";
   }
   // With vectors, what the partner has learned since may be old.
-  return !hasSiblings(scene.cluster) && theirsNow !== theirs && isAhead(scene.cluster, theirsNow, ownNow)
+  return !hasSiblings(scene.cluster) && theirsNow !== theirs && isAheadAt(moment, theirsNow, ownNow)
     ? "early"
     : "nothing";
 }

@@ -16,6 +16,7 @@ import {
   NAMED_MAX,
   nodeNames,
   notesWith,
+  siblingsOn,
   valueName,
   whoIsBehind,
 } from "./caption_parts.js";
@@ -68,7 +69,12 @@ function resultCaption(picture, round) {
   // Concurrent versions have no order, so it's only known who has received something.
   if (hasSiblings(cluster) || (!caughtUp.length && !behind.length)) {
     const causes = behind.filter(({ id }) => !lastUpdateOf(id)).map((node) => whyBehind(node, round));
-    return updatesCaption(picture, updates, causes.slice(0, updates.length ? 1 : 2), round.isCatchUp);
+    const usual = updatesCaption(picture, updates, causes.slice(0, updates.length ? 1 : 2), round.isCatchUp);
+    // A sibling isn't newer than what a node had.
+    const grown = nodes.filter(({ id, values }) => values.length > (lastUpdateOf(id)?.before.length ?? Infinity));
+    const siblings = siblingsOn(grown);
+    if (!siblings) return usual;
+    return caption(aboutNodes("caption.siblings.now", siblings.nodes, { siblings: siblings.count }), [usual.detail]);
   }
 
   const values = newest[0]?.values;

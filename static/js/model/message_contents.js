@@ -175,8 +175,7 @@ function gossipContents(timeline, id, message, { toValue, hasKeys, key }) {
   // The peer may well have something newer: with push, or if the two don't compare this key.
   if (!question || isPush) return says("not_needed");
   const asked = exchanges.senderRecord(question, key);
-  const cluster = timeline.at("cluster", "cluster", flight.from_us);
-  return says(isAhead(cluster, record, asked) ? "not_needed" : "no_news");
+  return says(isAhead(timeline, flight.from_us, record, asked) ? "not_needed" : "no_news");
 }
 
 /**

@@ -9,7 +9,8 @@
 import { hasSiblings } from "../lib/protocols.js";
 import { isLeading, leaderOf } from "./coordinators.js";
 import { TOMBSTONE } from "./operations.js";
-import { compare, cutLinks, homeOf, isAside, replicasAt, writesIn } from "./scene.js";
+import { ranksAt } from "./ranks.js";
+import { cutLinks, homeOf, isAside, replicasAt, writesIn } from "./scene.js";
 import { countUntil } from "./timeline.js";
 import { hasPurged, recordHistory, timeLeft, wasDeleted } from "./tombstones.js";
 import { timeLabel, valuesOf } from "./values.js";
@@ -66,7 +67,7 @@ export function recordStandings(shown, key) {
   const leadersWrite = records.find(({ node }) => node === leader?.id)?.write;
   const standingOf = hasSiblings(shown.scene.cluster)
     ? siblingStandings(shown, key, records)
-    : orderedStandings(records);
+    : orderedStandings(shown, key, records);
   const replicas = replicasAt(shown.timeline, shown.scene.at_us, key);
   return (record) => {
     // The leader's log decides, whatever numbers an earlier leader has used.
@@ -105,10 +106,14 @@ function freshInStrip({ timeline, scene: { strip, key, at_us } }) {
   return [...latest.keys()].filter((node) => latest.get(node) === "fresh");
 }
 
-/** @param {RecordState[]} records @returns {(record: RecordState) => NodeCard["standing"]} */
-function orderedStandings(records) {
-  const [highest] = records.toSorted((a, b) => compare(b.version, a.version));
-  return ({ version }) => (compare(version, highest.version) < 0 ? "behind" : "newest");
+/**
+ * @param {Shown} shown @param {string} key @param {RecordState[]} records
+ * @returns {(record: RecordState) => NodeCard["standing"]}
+ */
+function orderedStandings({ timeline, scene }, key, records) {
+  const rankOf = ranksAt(timeline, scene.at_us, key);
+  const highest = Math.max(...records.map(({ version }) => rankOf(version)));
+  return ({ version }) => (rankOf(version) < highest ? "behind" : "newest");
 }
 
 /** Return true if a node has lost its disk, and hasn't stored the key since. @param {Shown} shown @param {string} node */

@@ -25,7 +25,8 @@ import { repliesTo, shortageOf } from "./coordinators.js";
 import { outcomeOf } from "./descriptions.js";
 import { effectOf, holds, reads, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { counted, inOrder, isCounted, isLate, replier, requestOf } from "./quorums.js";
-import { compare, homeOf } from "./scene.js";
+import { isSameVersion } from "./ranks.js";
+import { homeOf } from "./scene.js";
 import { valuesOf } from "./values.js";
 
 /**
@@ -98,7 +99,7 @@ function coordinatorValues({ state, request, isRead, cluster, toValue }) {
 
   const hasSingleResult = outcome === "ok" && version && !hasSiblings(cluster) && !merges(cluster);
   if (!hasSingleResult) return [];
-  const winner = answers.find((answer) => answer.version && compare(answer.version, version) === 0);
+  const winner = answers.find((answer) => isSameVersion(answer.version, version));
   return winner?.value && winner.value !== TOMBSTONE ? [toValue(winner.value, winner.version)] : [];
 }
 

@@ -24,17 +24,8 @@ import { nodeCards } from "./node_cards.js";
 import { describeOperation } from "./operation_pictures.js";
 import { effectOf, reads, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { chosenPair, inOrder, pairs, replier } from "./quorums.js";
-import {
-  compare,
-  cutLinks,
-  homeOf,
-  isCurrent,
-  isCutBothWays,
-  islands,
-  isRefusal,
-  isRushing,
-  lastProgress,
-} from "./scene.js";
+import { highestFirst, ranksAt } from "./ranks.js";
+import { cutLinks, homeOf, isCurrent, isCutBothWays, islands, isRefusal, isRushing, lastProgress } from "./scene.js";
 import { newsOf } from "./tombstones.js";
 import { isRebalancing, transfersAt, withoutRetraced } from "./transfers.js";
 import { countIn, itemOf, itemsOf, paletteOf, siblingsOf, versionLabel, writerLabel } from "./values.js";
@@ -112,7 +103,7 @@ function describeMoment(shown) {
     hasPaxos,
     toBallot,
     // Folded cards show no values.
-    tie: tieOf(scene, gossip.hasStage ? [] : clients, toValue),
+    tie: tieOf(shown, gossip.hasStage ? [] : clients, toValue),
     datacenters: datacentersOf(cluster, nodes, sortedClients, sides),
     ...focus,
     news: newsOf(timeline, scene),
@@ -281,17 +272,19 @@ function showsVersions({ cluster, operations, key }) {
 
 /**
  * Return two values that only a rule for ties can put in order, if the highest version on the nodes has them.
- * @param {Scene} scene @param {Picture["clients"]} clients @param {Picture["toValue"]} toValue
+ * @param {Shown} shown @param {Picture["clients"]} clients @param {Picture["toValue"]} toValue
  * @returns {Picture["tie"]}
  */
-function tieOf({ nodes, cluster, key }, clients, toValue) {
+function tieOf({ timeline, scene }, clients, toValue) {
+  const { nodes, cluster, key, at_us } = scene;
   const records = nodes.flatMap(({ record }) => record ?? []);
   const okWrites = clients
     .flatMap(({ operation }) => (operation ? effectOf(operation.state) : []))
     .filter((state) => state.key === key && writes(state.type) && state.outcome === "ok");
-  const [winner, ...others] = [...records, ...okWrites]
-    .flatMap(({ value, version }) => (version ? { value: value ?? TOMBSTONE, version } : []))
-    .sort((a, b) => compare(b.version, a.version));
+  const values = [...records, ...okWrites].flatMap(({ value, version }) =>
+    version ? { value: value ?? TOMBSTONE, version } : [],
+  );
+  const [winner, ...others] = highestFirst(values, ranksAt(timeline, at_us, key));
   const loser = others.find(
     ({ value, version }) => version.counter === winner.version.counter && value !== winner.value,
   );

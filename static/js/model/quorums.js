@@ -19,7 +19,7 @@
  * @property {number} ended_us when `by` knew the outcome; Infinity: pending
  * @property {number} timely how many answers it had by then. More may have arrived in the same moment
  * @property {string} code the outcome's reason
- * @property {string} [level] its consistency level
+ * @property {CoordinationState["level"]} [level] its consistency level
  * @property {readonly string[]} [counted] with a level: the only nodes whose answers can count
  * @property {Record<string, string>} fallbacks the replica that each fallback node fills in for
  *
@@ -30,7 +30,7 @@
  */
 import { protocolOf } from "../lib/protocols.js";
 import { effectOf, reads } from "./operations.js";
-import { compare } from "./scene.js";
+import { isSameVersion } from "./ranks.js";
 
 /** How many operations to search for the other half of a pair, and how many pairs to offer. */
 const SEARCHED_MAX = 500;
@@ -139,7 +139,7 @@ export function winnerOf(state, request) {
   const { version } = state;
   // A reply beyond the quorum can still have the highest version.
   const replies = counted({ ...request, counted: undefined }, "value");
-  return replies.find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null;
+  return replies.find((answer) => isSameVersion(answer.version, version))?.node ?? null;
 }
 
 /**
@@ -180,9 +180,6 @@ export function chosenPair(candidates, id) {
 export function isMissed({ relation }) {
   return ["missed", "outranked", "inversion", "expired"].includes(relation);
 }
-
-/** Return the nodes that a request has asked or heard from. Some appear twice. @param {Pick<QuorumRequest, "asked" | "answers">} request */
-export const contactedBy = ({ asked, answers }) => [...asked, ...answers.map(({ node }) => node)];
 
 /** Return true if only the replicas in the coordinator's data center count. @param {string} [level] */
 export const isLocal = (level) => Boolean(level?.startsWith("LOCAL_"));

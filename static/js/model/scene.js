@@ -3,7 +3,7 @@
  *
  * @import { ClientState, ClusterState, ConsoleState, HintState, LinkState, MessageState, NodeState } from "../wire.js"
  * @import { OperationState, PhaseState, RecordState, StripState, TrafficState, VerdictState } from "../wire.js"
- * @import { ReplicasState, Version } from "../wire.js"
+ * @import { ReplicasState } from "../wire.js"
  * @import { Flight, Timeline } from "./timeline.js"
  *
  * @typedef {object} SceneNode
@@ -51,6 +51,7 @@
  */
 import { uses } from "../lib/protocols.js";
 import { reads } from "./operations.js";
+import { ranksAt } from "./ranks.js";
 
 /** How many operations a scene contains. */
 const OPERATIONS = 60;
@@ -196,7 +197,8 @@ export const isAside = (node, replicas) =>
  */
 function nodesAt(timeline, at_us, key, replicas, records, hints) {
   const keyRecords = records.filter((record) => record.key === key);
-  const versions = distinctNewestFirst(keyRecords.map((record) => record.version));
+  const rankOf = ranksAt(timeline, at_us, key);
+  const ranks = [...new Set(keyRecords.map(({ version }) => rankOf(version)))].sort((a, b) => b - a);
   const nodes = timeline.all("node", at_us);
   const marksReplicas = replicas && nodes.some(([id]) => isAside(id, replicas));
   return nodes
@@ -208,7 +210,7 @@ function nodesAt(timeline, at_us, key, replicas, records, hints) {
         position,
         state,
         record,
-        behind: record ? versions.findIndex((version) => compare(version, record.version) === 0) : versions.length,
+        behind: record ? ranks.indexOf(rankOf(record.version)) : ranks.length,
         replica: marksReplicas && !replicas.pending.includes(id) ? replicas.nodes.includes(id) : null,
         hints: hints.filter((hint) => hint.holder === id).length,
       };
@@ -310,27 +312,6 @@ export function lastProgress({ versions, until_us }) {
   const before = versions.at(-2);
   const ended_us = before?.fields?.fate === "held" ? before.at_us : until_us;
   return progress(versions.at(-1)?.fields, ended_us, ended_us);
-}
-
-/**
- * Order versions by counter, writer, and tiebreakers, as the engine does (tests/support/data/versions.json).
- * Negative: a is lower.
- * @param {Version} a @param {Version} b
- */
-export function compare(a, b) {
-  if (a.counter !== b.counter) return a.counter - b.counter;
-  const partsOfA = [a.writer, ...(a.tie ?? [])];
-  const partsOfB = [b.writer, ...(b.tie ?? [])];
-  const firstDifference = partsOfA.findIndex((part, i) => part !== partsOfB[i]);
-  const isPrefix = firstDifference < 0 || firstDifference === partsOfB.length;
-  if (isPrefix) return partsOfA.length - partsOfB.length;
-  return partsOfA[firstDifference] < partsOfB[firstDifference] ? -1 : 1;
-}
-
-/** @param {Version[]} versions */
-function distinctNewestFirst(versions) {
-  const sorted = versions.toSorted((a, b) => compare(b, a));
-  return sorted.filter((version, i) => i === 0 || compare(version, sorted[i - 1]) !== 0);
 }
 
 /** @template T @param {T[]} items @param {(item: T) => string | string[]} names */

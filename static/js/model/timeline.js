@@ -27,7 +27,7 @@ const STRIP_CHANGES_MAX = 4 * CHANGES_MAX;
 /** Checks put these between the cluster's own changes. They don't count, so that a run has the same order in a lesson. */
 const FINDINGS = new Set([
   ...["goal", "measure", "verdict", "stale_read", "read_report", "broken_guarantee", "doubt", "missing", "session"],
-  ...["strip", "phase", "mark", "bar", "lane", "cut", "superseded", "transfer"],
+  ...["strip", "phase", "mark", "bar", "lane", "cut", "superseded", "ranking", "transfer", "write_report"],
 ]);
 
 /** Flights are searched in blocks of this size. */
@@ -365,7 +365,7 @@ export class Timeline {
       }
     }
     const operations = this.kinds.get("operation");
-    for (const kind of /** @type {const} */ (["stale_read", "read_report"])) {
+    for (const kind of /** @type {const} */ (["stale_read", "read_report", "write_report"])) {
       for (const id of this.ids(kind)) if (!operations?.has(id)) this.kinds.get(kind)?.delete(id);
     }
     this.invoked = this.invoked.filter((id) => operations?.has(id));

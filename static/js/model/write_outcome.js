@@ -1,17 +1,19 @@
 /**
- * Explain why a write ended as it did, and what has become of its value. Pure.
+ * Put into words why a write ended as it did (engine/checks/write_reports.py), and what has become of its value. Pure.
  *
- * @import { OperationState } from "../wire.js"
- * @import { QuorumRequest } from "./quorums.js"
+ * @import { OperationState, WriteQuorum, WriteReportState } from "../wire.js"
  * @import { Timeline } from "./timeline.js"
  */
 
 import { hasSiblings, protocolOf, sendsWhole } from "../lib/protocols.js";
 import { clientName, joinSentences, listed, t } from "../lib/words.js";
 import { holds, signed } from "./operations.js";
-import { contactedBy, counted, inOrder, replier, requestOf } from "./quorums.js";
-import { compare } from "./scene.js";
+import { counted, inOrder, isCounted, isLate, replier, requestOf } from "./quorums.js";
+import { highestFirst, ranksAt } from "./ranks.js";
 import { versionLabel } from "./values.js";
+
+/** @type {WriteReportState["hindrances"][string][]} in the order in which they're named */
+const HINDRANCES = ["down", "frozen", "cut", "silent"];
 
 /**
  * @param {Timeline} timeline
@@ -22,103 +24,62 @@ import { versionLabel } from "./values.js";
  */
 export function explainWrite(timeline, id, write, at_us) {
   if (write.applied === false) return [t("operation.not_applied", { saw: write.found ?? "" })];
-  const request = requestOf(timeline, id, write, at_us);
-  const hasEnded = write.outcome !== "pending";
-  const reasons = describeQuorum(write, request);
-  if (hasEnded && !request.steps) reasons.push(...obstacles(timeline, write, request));
-  const copies = hasEnded ? describeCopies(timeline, id, write, at_us) : [];
-  return [describeOutcome(write, request), joinSentences(reasons).trim(), joinSentences(copies).trim()].filter(Boolean);
+  const report = timeline.at("write_report", id, at_us);
+  const paragraphs =
+    write.outcome === "pending"
+      ? [[t("why.write.pending")], describeQuorum(write, quorumSoFar(timeline, id, write, at_us))]
+      : [
+          [describeOutcome(write, report?.quorum)],
+          report ? [...describeQuorum(write, report.quorum), ...describeHindrances(report)] : [],
+          describeCopies(timeline, id, write, at_us),
+        ];
+  return paragraphs.map((sentences) => joinSentences(sentences).trim()).filter(Boolean);
 }
 
 /**
- * Return true if a write has replicas to count. It has none if no coordinator began it, or until Paxos has succeeded.
- * @param {OperationState} write @param {QuorumRequest} request
+ * Return what the stage counts for a write in progress; null: nothing, or the rounds of Paxos.
+ * @param {Timeline} timeline @param {string} id @param {OperationState} write @param {number} at_us
+ * @returns {WriteQuorum | null}
  */
-function hasQuorum({ via, outcome }, { by, code, steps }) {
-  return via === by && code !== "unavailable" && (!steps || outcome === "ok");
+function quorumSoFar(timeline, id, write, at_us) {
+  const request = requestOf(timeline, id, write, at_us);
+  if (request.steps || !isCounted(write, request, null)) return null;
+  const { have, needed, level = null, round } = request;
+  if (round === 0) return { counted: "versions", nodes: [], have, needed, level: null };
+  const acks = counted(request, "ack").filter((answer) => !isLate(request, answer));
+  return { counted: "acks", nodes: [...new Set(acks.map(({ node }) => node))], have, needed, level };
 }
 
-/** Return the nodes that have acknowledged a write before its outcome. @param {QuorumRequest} request */
-function timelyAcks(request) {
-  const answers = counted(request, "ack").filter((answer) => answer.at_us <= request.ended_us);
-  return [...new Set(answers.map(({ node }) => node))];
-}
-
-/** Return the facts for the texts about a write. @param {OperationState} write @param {QuorumRequest} request */
-function factsOf(write, request) {
-  const { needed, have } = request;
-  const node = replier(write) ?? write.via ?? "";
-  return { client: clientName(write.client), node, nodes: list(timelyAcks(request)), needed, have };
-}
-
-/** @param {OperationState} write @param {QuorumRequest} request */
-function describeOutcome(write, request) {
-  const facts = factsOf(write, request);
-  if (write.outcome === "pending") return t("why.write.pending");
+/** @param {OperationState} write @param {WriteQuorum | null} [quorum] */
+function describeOutcome(write, quorum) {
+  const facts = { client: clientName(write.client), node: replier(write) ?? write.via ?? "" };
   if (write.outcome === "unknown") return t("why.write.unknown", facts);
   if (write.outcome === "fail") return t("why.write.fail", { reason: t(`reason.${write.code}`) });
-  if (hasQuorum(write, request)) {
-    if (timelyAcks(request).length) return t("why.write.ok", facts, request.needed);
-    if (request.level === "ANY") return t("why.write.hinted", facts, request.needed);
-  }
-  return t("why.write.result_ok", facts, request.needed);
+  if (quorum?.counted === "hint") return t("why.write.hinted", facts);
+  if (quorum?.nodes.length) return t("why.write.ok", { nodes: list(quorum.nodes) }, quorum.needed);
+  return t("why.write.result_ok", facts);
 }
 
 /**
  * Say how many answers a write has if it isn't OK, and what its consistency level needs.
- * @param {OperationState} write @param {QuorumRequest} request
+ * @param {OperationState} write @param {WriteQuorum | null} quorum
  */
-function describeQuorum(write, request) {
-  if (!hasQuorum(write, request)) return [];
-  const { level, round } = request;
-  const isAskingForVersions = round === 0;
-  const sentences = [];
-  if (write.outcome !== "ok") {
-    const code = isAskingForVersions ? "why.write.versions" : "why.write.acks";
-    sentences.push(t(code, { ...factsOf(write, request), type: write.type }, timelyAcks(request).length));
-  }
-  if (level && !isAskingForVersions) sentences.push(`${level}: ${t(`level.${level}`)}`);
-  return sentences;
+function describeQuorum({ outcome, type }, quorum) {
+  if (!quorum) return [];
+  const { nodes, have, needed, level } = quorum;
+  const code = quorum.counted === "versions" ? "why.write.versions" : "why.write.acks";
+  return [
+    outcome !== "ok" && t(code, { nodes: list(nodes), have, needed, type }, nodes.length),
+    level && `${level}: ${t(`level.${level}`)}`,
+  ];
 }
 
-/**
- * Say what kept nodes from answering.
- * @param {Timeline} timeline
- * @param {OperationState} write
- * @param {QuorumRequest} quorum
- */
-function obstacles(timeline, write, quorum) {
-  const ended_us = write.responded_us ?? Infinity;
-  // If the client heard nothing, the trouble is between it and the nodes that it asked.
-  const request = write.outcome === "unknown" ? { ...write, by: null, timely: Infinity, ended_us } : quorum;
-  const at_us = Math.min(request.ended_us, ended_us);
-  const sender = request.by ?? write.client;
-  const answers = request.answers.filter((answer) => answer.round === request.round && answer.at_us <= at_us);
-
-  const obstacleOf = (/** @type {string} */ node) => {
-    const lastAnswer = answers.findLast((answer) => answer.node === node);
-    if (lastAnswer && lastAnswer.reply_kind !== "refused") return "";
-    const fault =
-      faultAt(timeline, sender, node, lastAnswer?.at_us ?? at_us) || faultAt(timeline, sender, node, write.invoked_us);
-    if (fault) return fault;
-    return !lastAnswer && write.code === "timeout" ? "silent" : "";
-  };
-  const asked = [...new Set(contactedBy(request))];
-  return ["down", "frozen", "cut", "silent"].flatMap((kind) => {
-    const nodes = asked.filter((node) => obstacleOf(node) === kind);
+/** Say what kept nodes from answering. @param {WriteReportState} report */
+function describeHindrances({ sender, hindrances }) {
+  return HINDRANCES.flatMap((kind) => {
+    const nodes = Object.keys(hindrances).filter((node) => hindrances[node] === kind);
     return nodes.length ? t(`why.write.${kind}`, { sender: clientName(sender), nodes: list(nodes) }, nodes.length) : [];
   });
-}
-
-/**
- * Return why a node can't answer a sender at a moment; "": it can.
- * @param {Timeline} timeline @param {string} sender @param {string} node @param {number} at_us
- */
-function faultAt(timeline, sender, node, at_us) {
-  const status = timeline.at("node", node, at_us)?.status;
-  if (status === "down" || status === "frozen") return status;
-  const links = [`${sender}>${node}`, `${node}>${sender}`];
-  return links.some((link) => timeline.at("link", link, at_us)?.cut) ? "cut" : "";
 }
 
 /**
@@ -141,8 +102,10 @@ function describeCopies(timeline, id, write, at_us) {
   // If clients send whole values, no node ever has "+plum".
   const isIncluded = sendsWhole(cluster) && holders.size > 0;
   const whoHasIt = isIncluded ? t("why.write.included", facts) : t("why.write.stored", facts, holders.size);
-  const [newest] = records.sort((a, b) => compare(b.version, a.version));
-  if (!newest || !version || newest.write === id || compare(newest.version, version) <= 0) return [whoHasIt];
+  const rankOf = ranksAt(timeline, at_us, key);
+  const [newest] = highestFirst(records, rankOf);
+  const rank = version && rankOf(version);
+  if (!newest || !rank || newest.write === id || rankOf(newest.version) <= rank) return [whoHasIt];
   // Counters don't order version vectors, or the writes of two leaders.
   const areOrdered = protocolOf(cluster).has_leader ? newest.version.writer === version.writer : !hasSiblings(cluster);
   if (!areOrdered) return [whoHasIt];
@@ -152,5 +115,5 @@ function describeCopies(timeline, id, write, at_us) {
   return [whoHasIt, t("why.write.replaced", { nodes, value: newest.value, version: label })];
 }
 
-/** @param {string[]} nodes */
+/** @param {readonly string[]} nodes */
 export const list = (nodes) => listed(nodes.toSorted(inOrder));

@@ -20,7 +20,7 @@ def measures(*given: dict[str, object]) -> tuple[Measure, ...]:
 
 def test_patterns_match_all_entities_except_goals_measures_and_the_strip() -> None:
     of_traffic = {state.kind for state in STATES if state.__module__ == "engine.model.traffic"}
-    others = {"goal", "measure", "answer", "replicas", "superseded", "transfer"}
+    others = {"goal", "measure", "answer", "replicas", "superseded", "ranking", "transfer", "write_report"}
     assert {*Kind.__args__} == {state.kind for state in STATES} - of_traffic - others
     assert set(DERIVED) <= {*Kind.__args__}
 

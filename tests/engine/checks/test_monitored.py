@@ -36,6 +36,7 @@ def test_the_present_has_the_snapshot_and_all_checks() -> None:
     assert of_checks == [
         "read_report",
         "stale_read",
+        "write_report",
         "session",
         *["broken_guarantee"] * 2,
         "verdict",

@@ -109,3 +109,8 @@ test("a phase with several changed settings is named after the first", async () 
   const { timeline } = await showRun(20, [settings(), RUN, [10, realNetwork]]);
   assert.equal(changeName(timeline.all("phase", Infinity).at(-1)[1]), "Distance (ms): 5");
 });
+
+test("a phase doesn't say that a node leads if it's down", async () => {
+  const { timeline } = await showRun(20, [settings({ strategy: "leader" }), [0, { type: "crash", node: "n1" }], RUN]);
+  assert.equal(changeName(timeline.all("phase", Infinity)[0][1]), "Leader down");
+});

@@ -205,6 +205,29 @@ test("each sentence about two clusters has exactly one period", () => {
   assert.equal(captionText(captionOfBoth(first, second, ["1", "2"])), "1 · Ada reads apple. 2 · Ada reads plum.");
 });
 
+test("if two clusters have the same headline, the detail says what only one of them does", () => {
+  const crashed = (count) => caption("n1 is down", ["It keeps its disk.", count]);
+  const both = captionOfBoth(crashed("That’s enough."), crashed("No node leads."), ["Leaderless", "One leader"]);
+  assert.equal(
+    captionText(both),
+    "Both clusters · n1 is down. With “Leaderless”: That’s enough. With “One leader”: No node leads.",
+  );
+});
+
+test("the headline says when a write or gossip has made siblings", async () => {
+  const { says } = await openRun(60, [
+    [0, { type: "configure", versions: "vector" }],
+    [1, write("apple")],
+    [10, crash("n5")],
+    [11, write("plum", { client: "B" })],
+    [20, restart("n5")],
+    [21, { type: "gossip" }],
+  ]);
+  says(9, /write of apple.* is OK$/, /acknowledged/);
+  says(19, /write of plum.* is OK, but it’s one of 2 siblings$/, /so n1, n2, n3, and n4 keep them/);
+  says(59, "n5 has 2 siblings now", /updated n5/);
+});
+
 test("the caption says what a session or a confirmed read bought, and what it cost", async () => {
   const others = (ms, type) => ["n2", "n3", "n4", "n5"].map((node) => [ms, { type, node }]);
   const onlyN1HasPlum = [

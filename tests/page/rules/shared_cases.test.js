@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { hasSettled } from "../../../static/js/lessons/turns.js";
-import { compare } from "../../../static/js/model/scene.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 
 const table = (name) => JSON.parse(readFileSync(new URL(`../../support/data/${name}.json`, import.meta.url), "utf8"));
@@ -30,16 +29,5 @@ test("whether the next move of a lesson can begin", () => {
     for (const [i, outcome] of operations.entries()) add("operation", `op${i}`, { outcome, invoked_us: 0 });
     if (has_workload) add("workload", "workload", { rate: 10 });
     assert.equal(hasSettled(timeline, next_event_s ?? Infinity), settled, name);
-  }
-});
-
-test("versions are listed from the lowest", () => {
-  const versions = table("versions");
-  for (const [i, version] of versions.entries()) {
-    const signs = versions.map((other) => Math.sign(compare(version, other)));
-    assert.deepEqual(
-      signs,
-      versions.map((_, j) => Math.sign(i - j)),
-    );
   }
 });

@@ -21,7 +21,7 @@ const ENDINGS = {
   // A read repair can bring a deleted value back at the moment of the answer, and that's the news.
   read: () => /^\w+ reads |read fails|read is UNKNOWN| is back on /,
   gossip: () =>
-    / caught up|^After round|behind after this round|^The cut kept|^Gossip brought|^This gossip round changed nothing|asked for missed writes|^\w+ discards | is back on /,
+    / caught up|^After round|behind after this round|^The cut kept|^Gossip brought| siblings now|^This gossip round changed nothing|asked for missed writes|^\w+ discards | is back on /,
   crash: ({ node }) => new RegExp(`^${node} is down`),
   restart: ({ node }) => new RegExp(`^${node} is back`),
   restart_all: () => /^Every node is back| back, and asks? the others/,

@@ -368,6 +368,10 @@ const haveDropped = ({ nodes }, seen) =>
     nodes,
     seen.ids(({ values }) => !values.length),
   );
+/** Return the nodes that show this many siblings, or any. If some don't fit, the node only shows that it has more. */
+const withSiblings = (seen, count) =>
+  seen.ids(({ values, hasMore }) => hasMore || (values.length > 1 && (!count || values.length === +count)));
+const showsSiblings = ({ siblings }, seen) => withSiblings(seen, siblings).length > 0;
 /** The sentence repeats a command, with numbers or names that the stage doesn't draw. */
 const notDrawn = () => true;
 
@@ -496,6 +500,10 @@ const CLAIMS = {
   "caption.write_back": (facts, seen) => pending(facts, seen) && seen.isInRound(2),
   "caption.write_back.detail": needs,
   "caption.ok": ({ value }, seen) => seen.is("ok", "OK") && (!value || seen.shows(value)),
+  "caption.ok.siblings": (facts, seen) => CLAIMS["caption.ok"](facts, seen) && showsSiblings(facts, seen),
+  "caption.ok_whole.siblings": (facts, seen) => seen.is("ok", "OK") && showsSiblings(facts, seen),
+  "caption.siblings.why": ({ nodes }, seen) => seen.among(nodes, withSiblings(seen)),
+  "caption.siblings.now": ({ nodes, siblings }, seen) => seen.among(nodes, withSiblings(seen, siblings)),
   "caption.enough": ({ nodes, needed }, seen) => seen.counted(nodes) && seen.counted(`${needed} nodes`),
   "caption.acknowledged": counted,
   "caption.kept.ordered": keep,
@@ -710,7 +718,7 @@ const CLIENT = "Ada|Ben|Cleo|Dev";
 const NODES = `\\d+ nodes|(?:(?:${NODE}|${CLIENT}|itself)(?:, and |, | and )?)+`;
 const FACTS = [
   [/^(node|via|peer|partner|silent|leader|candidate)$/, NODE],
-  [/^(count|have|needed|w|r|n|sum|term|factor|up|all)$/, "-?\\d+"],
+  [/^(count|have|needed|w|r|n|sum|term|factor|up|all|siblings)$/, "-?\\d+"],
   [/^other$/, CLIENT],
   [/^(level|place)$/, "\\w+"],
   [/^(client|hub|source|target|actor)$/, `${NODE}|${CLIENT}`],

@@ -454,6 +454,10 @@ export class Judge {
         this.isNumber(number) && +count === fresh.length && !behind.length && isNewest(name),
       "Gossip brought NS newer records": (nodes) => brought(nodes) && !(knowsRound && haveOnlyCaughtUp(nodes)),
       "NS (is|are) back, and (has|have) pulled newer records": (nodes) => brought(nodes) && isCatchUp,
+      "NS (has|have) C siblings now": (nodes, count) => {
+        const hasThem = (node) => truth.states[truth.now.stored[node] ?? 0].writes.length === +count;
+        return isBetween(nodes, [], targets(truth.news.filter(isRecent)).filter(hasThem));
+      },
       "This gossip round changed nothing": () => changedNothing && !(truth.isRoundDue && isCatchUp),
       "The catch-up after the restart found nothing new": () => changedNothing && isCatchUp,
     };

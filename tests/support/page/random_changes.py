@@ -8,6 +8,7 @@ from msgspec import structs
 
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.read_reports import LiveReadReports
+from engine.checks.write_reports import LiveWriteReports
 from engine.model import commands
 from engine.model.changes import ClusterState, MessageState
 from engine.model.guarantees import LOST_DISKS, Rule
@@ -87,7 +88,7 @@ def describe(run: ObservedRun, mode: str = "plain", actions: int = 0) -> dict[st
     moments = [*run.log[len(run.log) - actions :], (run.sim.now_us, None)]
     return {
         "mode": mode,
-        "changes": LiveReadReports().watch(LiveVerdict().watch(run.changes)),
+        "changes": LiveWriteReports().watch(LiveReadReports().watch(LiveVerdict().watch(run.changes))),
         "actions": [
             {"from_us": from_us, "to_us": to_us, "command": command}
             for (from_us, command), (to_us, _) in pairwise(moments)

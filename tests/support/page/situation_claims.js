@@ -159,7 +159,7 @@ const CLAIMS = [
   ["w ?= ?(\\d+),? r ?= ?(\\d+)", (f, w, r) => !f.hasLeader && f.cluster.w === +w && f.r === +r],
   ["w = (\\d+)", (f, w) => f.hasLeader && f.cluster.w === +w],
   ["([A-Z_]{3,})(?: \\+ ([A-Z_]+))?", (f, w, r = w) => f.cluster.write_level === w && f.cluster.read_level === r],
-  ["(n\\d+) leads(?: now)?", (f, node) => f.leader === node],
+  ["(n\\d+) leads(?: now)?", (f, node) => f.leader === node && !f.down.includes(node)],
   ["No node leads|No leader", (f) => !f.leader],
   ["Leader(?: and (\\d+) more)? down", (f, more = 0) => f.down.includes(f.leader) && f.down.length === +more + 1],
   [`${NODES} (?:is|are) (down|frozen|slow)`, (f, nodes, status) => names(nodes, f[status])],

@@ -53,9 +53,8 @@ def history(row: RoomRow, entries: list[Entry], settings: Configure | None = Non
 
 
 def without_verdict(changes: Iterable[Change]) -> list[Change]:
-    return [
-        change for change in changes if change.kind not in ("verdict", "stale_read", "read_report", "broken_guarantee")
-    ]
+    findings = "verdict", "stale_read", "read_report", "write_report", "broken_guarantee"
+    return [change for change in changes if change.kind not in findings]
 
 
 def test_it_is_a_new_run_with_these_settings(site: Site) -> None:

@@ -10,7 +10,7 @@ import { valueChip } from "../../draw/values.js";
 import { announce } from "../../lib/announcer.js";
 import { createElement } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { t, withPeriod } from "../../lib/words.js";
+import { withPeriod } from "../../lib/words.js";
 import { captionOf, captionOfBoth, captionText, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
 import { captionOfSide } from "../../model/side_caption.js";
@@ -37,8 +37,7 @@ export function captionIn(view, setting) {
     harmIn(view.other.scene) > harmIn(view.scene)
       ? captionOfBoth(second, first, sideNames(view).toReversed())
       : captionOfBoth(first, second, sideNames(view));
-  const isSame = headlineText(first) === headlineText(second);
-  return { ...both, ...(isSame && { headline: [t("caption.both"), " ", ...first.headline] }), isSituation: true };
+  return { ...both, isSituation: true };
 }
 
 /** Rank what the latest change has cost: failures, stale reads, or nothing. @param {View["scene"]} scene */

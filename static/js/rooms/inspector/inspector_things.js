@@ -19,7 +19,8 @@ import { recordStandings } from "../../model/node_cards.js";
 import { isOperation, typeOf, writes } from "../../model/operations.js";
 import { cellsOf } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
-import { actorsOf, compare, endsOf, isPartitioned, linksBetween, writesIn } from "../../model/scene.js";
+import { isSameVersion, ranksAt } from "../../model/ranks.js";
+import { actorsOf, endsOf, isPartitioned, linksBetween, writesIn } from "../../model/scene.js";
 import { versionLabel, writerLabel } from "../../model/values.js";
 import { clientForm, keyButtons, optionFields, takesCommands } from "./client_form.js";
 import { Lookup } from "./lookup.js";
@@ -120,7 +121,7 @@ function whyOfNode({ scene, timeline, at_us }, node) {
     role === "request" && target === node && version !== null && !typeOf(write.type).compares;
   const fate = messages.findLast(isDelivery)?.fate;
   const isHint = (/** @type {View["scene"]["hints"][number]} */ { holder, key, version }) =>
-    holder === node && key === scene.key && write.version !== null && compare(version, write.version) === 0;
+    holder === node && key === scene.key && isSameVersion(version, write.version);
   const hint = scene.hints.find(isHint);
 
   let reason = !fate || fate === "delivered" ? "lacks" : fate;
@@ -434,8 +435,9 @@ function freshnessText(record, view) {
   if (standing === "newest") return t(`node.${highestName(cluster)}`);
   if (standing !== "behind" || hasSiblings(cluster) || protocolOf(cluster).has_leader) return t(`node.${standing}`);
 
+  const rankOf = ranksAt(view.timeline, view.scene.at_us, record.key);
   const newer = view.scene.records.filter(
-    ({ key, version }) => key === record.key && compare(version, record.version) > 0,
+    ({ key, version }) => key === record.key && rankOf(version) > rankOf(record.version),
   );
   const newerWrites = new Set(newer.map(({ write }) => write));
   return t("inspector.newer_exist", {}, newerWrites.size);
