@@ -127,7 +127,7 @@ SCRIPT_LAYERS = (
     {"lib"},
     {"learner", "local", "model", "search"},
     {"connection.js", "draw", "static_site"},
-    {"actions.js", "draw/spacetime", "histories", "worksheets"},
+    {"actions.js", "draw/spacetime", "histories", "mode.js", "worksheets"},
     {"app.js", "draw/export"},
     {"console", "rooms/settings"},
     {"rooms/analysis"},

@@ -9,17 +9,21 @@
 import { configure } from "./lib/protocols.js";
 
 export class Actions {
-  /** @param {Connection} connection @param {Playhead} playhead */
-  constructor(connection, playhead) {
+  /**
+   * @param {Connection} connection @param {Playhead} playhead
+   * @param {() => boolean} mayFork whether commands in the past start a branch. If not, the page returns to live and
+   *   sends them there
+   */
+  constructor(connection, playhead, mayFork) {
     this.connection = connection;
     this.playhead = playhead;
+    /** @readonly */
+    this.mayFork = mayFork;
     /**
      * A fork in progress. Commands sent during the fork apply to the branch, or are dropped if the fork fails.
      * @type {Promise<any> | null}
      */
     this.forking = null;
-    /** Whether commands in the past start a branch. If not, the page returns to live and sends them there. */
-    this.forks = true;
     /**
      * Decides whether to send a command. Lessons replace it.
      * @type {(command: RoomCommand, send: () => Promise<any>) => Promise<any>}
@@ -43,7 +47,7 @@ export class Actions {
         return hasForked ? this.connection.command(command) : answer;
       });
     }
-    if (!this.forks) this.playhead.goLive();
+    if (!this.mayFork()) this.playhead.goLive();
     return this.playhead.isLive ? this.connection.command(command) : this.fork(command);
   }
 

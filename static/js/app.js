@@ -5,9 +5,9 @@
  *
  * @import { Actions } from "./actions.js"
  * @import { Connection } from "./connection.js"
- * @import { Action } from "./draw/stage_types.js"
+ * @import { Mode, Permission, Suggestion } from "./mode.js"
  * @import { Classroom } from "./model/classroom.js"
- * @import { ExcerptGoals, Shown } from "./model/picture_types.js"
+ * @import { ExcerptGoals } from "./model/picture_types.js"
  * @import { Playhead, Range } from "./model/playhead.js"
  * @import { Scene } from "./model/scene.js"
  * @import { Selection } from "./model/selection.js"
@@ -71,18 +71,6 @@
  * @property {boolean} hides_threshold whether the number of answers needed would give a prediction away
  * @property {Suggestion[]} writes the writes that the step asks for, in order
  *
- * @typedef {{ client: string, value: string }} Suggestion a value that a client may write next
- *
- * @typedef {{ actionsOf: (client: string) => Action[], hasSwitch: (node: string) => boolean,
- *   hasCutter: (nodes: string[]) => boolean, takesLines: boolean }} LessonControls
- *
- * @typedef {object} TimeRules what a lesson changes about the time control (lessons/clock.js)
- * @property {number} from_us
- * @property {number} replay_us
- * @property {boolean} isHeld
- * @property {boolean} isAtEnd
- * @property {(type: string) => void} onCommand
- *
  * @typedef {object} Side a comparison cluster
  * @property {[here: string, other: string]} [branchNames] if it's another branch
  * @property {string} [room] that branch's
@@ -96,19 +84,8 @@
  * @property {Scene} scene
  * @property {(Side & { scene: Scene }) | null} other
  * @property {Selection} selection
- * @property {boolean} [hidesHolds] whether an activity holds messages, only to put its answers in order
- * @property {boolean} [hidesQuorums] whether no text has explained their areas yet
- * @property {0 | 1 | null} [side] the only cluster of a comparison to show; null: both
- * @property {readonly string[]} [bystanders] the clients to leave out, as long as they do nothing
- * @property {ExcerptGoals} [excerpt]
- * @property {boolean} [hasGossip] whether the nodes are going to gossip; missing: that's up to the user
- * @property {number} [prepared_us] what happened before this time has only set the scene
- * @property {boolean} [hidesRule] whether to leave out that quorums overlap
- * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs, and what follows from it
- * @property {boolean} [hidesEffect] whether to leave out what a change has done to a workload
- * @property {boolean} [isLesson] whether a lesson explains what's on screen, in its own order
- * @property {string} [question] what a class is voting on. It takes the headline's place
- * @property {Shown["describe"]} [describe]
+ * @property {Mode} mode
+ * @property {0 | 1 | null} side the only cluster of a comparison that's shown; null: both, or there's no comparison
  *
  * @typedef {object} Part
  * @property {number} [everyMs] shortest time between two draws; 0: draw immediately. The default is EVERY_MS
@@ -125,13 +102,12 @@
  * @property {() => void} close
  * @property {{ label: string, go: () => void }} [next] its next step, if it has one
  * @property {() => void} [back]
- *
- * @typedef {"operate" | "break" | "arrange"} Permission operate: read and write; break: change nodes and the network;
- *   arrange: change the cluster or its clock, or create another cluster
  */
+
 import { isFolded, toast } from "./lib/dom.js";
 import { Loop } from "./lib/loop.js";
 import { t } from "./lib/words.js";
+import { isSame, PLAIN } from "./mode.js";
 import { Run } from "./model/history.js";
 import { isOperation, reads } from "./model/operations.js";
 import { speedupAt } from "./model/pacing.js";
@@ -176,6 +152,11 @@ export function explainedSide(view) {
 }
 
 export class App {
+  #modeOf;
+  #mode = PLAIN;
+  /** Whether the page's state may have changed since the mode was computed. */
+  #isModeDue = true;
+
   /**
    * @param {object} options
    * @param {HTMLElement} options.root contains the elements of its parts
@@ -184,8 +165,13 @@ export class App {
    * @param {Actions | null} options.actions null: a page that only shows a run
    * @param {Playhead} options.playhead
    * @param {Selection} options.selection
+   * @param {(app: App) => Mode} options.modeOf computes the mode from the page's state. It's called again after `wake`
+   * @param {Classroom | null} [options.classroom]
    */
-  constructor({ root, boot, connection, actions, playhead, selection }) {
+  constructor({ root, boot, connection, actions, playhead, selection, modeOf, classroom = null }) {
+    this.#modeOf = modeOf;
+    /** @readonly */
+    this.classroom = classroom;
     this.root = root;
     // For exploring in the browser's console.
     Object.assign(root, { quorumscope: this });
@@ -208,8 +194,6 @@ export class App {
     this.key = FIRST_KEY;
     /** Its replicas, if no frame has them yet. @type {import("./model/scene.js").UnusedKey | null} */
     this.unusedKey = null;
-    /** Whether the key is that of the latest operation, until the user chooses another. */
-    this.followsKey = false;
     /** The latest operation on screen; "": there's none. */
     this.followed = "";
     /**
@@ -218,52 +202,6 @@ export class App {
      * @type {{ key: string, operation: string | null } | null}
      */
     this.chosen = null;
-    /**
-     * The controls that the lesson has introduced so far; null: not a lesson, so show all.
-     * @type {Set<string> | null}
-     */
-    this.introduced = null;
-    /** Whether the lesson asks something that the page must not give away. */
-    this.hasOpenQuestion = false;
-    /** Whether the lesson's step has its own controls, in place of the actions on a thing's card. */
-    this.isAtGoal = false;
-    /** Whether the answer to that question is how many answers an operation needs. */
-    this.hidesThreshold = false;
-    /** Whether it's why a goal can't be reached. */
-    this.hidesRule = false;
-    /** Whether it's how the requests of a workload end. */
-    this.hidesEffect = false;
-    /** Whether the lesson's step does without the strip. */
-    this.hidesStrip = false;
-    /** Whether the slider and the diagram keep back what happens after the moment on screen. */
-    this.hidesFuture = false;
-    /** What the class is voting on; "": nothing. */
-    this.question = "";
-    /** The only cluster of a comparison that the lesson's step is about; null: both. @type {0 | 1 | null} */
-    this.side = null;
-    /** The clients that have no part in the story. @type {readonly string[]} */
-    this.bystanders = [];
-    /** @type {ExcerptGoals} */
-    this.excerpt = [];
-    /** Completes the picture with what only this page knows. @type {View["describe"]} */
-    this.describe = undefined;
-    /** The values that the lesson's step asks for. @type {readonly Suggestion[]} */
-    this.suggestions = [];
-    /**
-     * Returns the buttons and switches that a lesson puts on the stage; null: the usual ones.
-     * @type {() => LessonControls | null}
-     */
-    this.lessonControls = () => null;
-    /** null: it's not a lesson. @type {TimeRules | null} */
-    this.lessonClock = null;
-    /** @type {Classroom | null} */
-    this.classroom = null;
-    /** The only client that the user may control; null: any. @type {string | null} */
-    this.own = null;
-    /** What the user may do to the cluster; null: anything. @type {ReadonlySet<Permission> | null} */
-    this.permissions = null;
-    /** Why the user can't act at the moment; null: they can. @type {string | null} */
-    this.held = null;
     /** @type {Joined | null} */
     this.joined = null;
     /** @type {Part[]} */
@@ -322,6 +260,16 @@ export class App {
     playhead.moved = () => this.wake();
   }
 
+  /** What the page shows, hides, and allows. It's the same object for as long as it says the same. */
+  get mode() {
+    if (this.#isModeDue) {
+      const mode = this.#modeOf(this);
+      if (!isSame(mode, this.#mode)) this.#mode = mode;
+      this.#isModeDue = false;
+    }
+    return this.#mode;
+  }
+
   /** Whether the page can change the cluster, or only shows it. */
   get canAct() {
     return this.actions !== null;
@@ -329,7 +277,7 @@ export class App {
 
   /** @param {Permission} permission */
   can(permission) {
-    return this.canAct && (this.permissions?.has(permission) ?? true);
+    return this.canAct && this.mode.permissions.has(permission);
   }
 
   /**
@@ -344,10 +292,10 @@ export class App {
 
   /** The moments that the user can go to. @returns {Range} */
   get range() {
-    const { playhead, run, lessonClock } = this;
+    const { playhead, run, mode } = this;
     const to_us = playhead.present();
     // Until a puzzle has its own room, the clock may not have got that far.
-    const prepared_us = Math.min(lessonClock?.from_us ?? 0, to_us);
+    const prepared_us = Math.min(mode.lesson?.clock?.from_us ?? 0, to_us);
     return playhead.range ?? { from_us: Math.max(run.starts_us, prepared_us), to_us };
   }
 
@@ -395,7 +343,7 @@ export class App {
       return;
     }
     const numberOf = (/** @type {string} */ name) => Number(name.slice("op".length));
-    const isOwn = (this.own ?? operation?.client) === operation?.client;
+    const isOwn = (this.mode.own ?? operation?.client) === operation?.client;
     // Automatic requests would keep taking the key away, and so would those of other students.
     const isAutomatic = timeline.at("workload", "workload", at_us) ?? timeline.at("traffic", "traffic", at_us);
     if (id === chosen?.operation) this.key = chosen.key;
@@ -458,6 +406,7 @@ export class App {
 
   /** Draw frames again, because something may have changed. */
   wake() {
+    this.#isModeDue = true;
     this.changed_ms = this.playhead.wall_ms();
     this.loop.request();
   }
@@ -519,7 +468,7 @@ export class App {
 
     const at_us = this.momentToShow(timeline);
     const { view } = this;
-    if (!view || this.needsNewView(timeline, at_us)) return this.makeView(timeline, at_us);
+    if (view?.mode !== this.mode || this.needsNewView(timeline, at_us)) return this.makeView(timeline, at_us);
     view.at_us = at_us;
     if (view.other && view.other.timeline.changesBy(at_us) !== this.otherChanges) this.redraw();
     return view;
@@ -571,10 +520,10 @@ export class App {
    * @param {Timeline} timeline @param {number} at_us @returns {View | null}
    */
   makeView(timeline, at_us) {
-    const { selection, other, playhead } = this;
+    const { selection, other, playhead, mode } = this;
     const { isLive, isMoving } = playhead;
     const wall_ms = playhead.wall_ms();
-    if (this.followsKey) this.followKey(timeline, at_us);
+    if (mode.followsKey) this.followKey(timeline, at_us);
     // An operation's quorum only makes sense next to the values of its key.
     const timelineOfThing = (selection.thing?.isOther && other?.timeline) || timeline;
     const key = timelineOfThing.at("operation", selection.thing?.id ?? "", at_us)?.key ?? this.key;
@@ -588,8 +537,6 @@ export class App {
     this.drawn = { changes, timeline, other: other?.timeline ?? null, isLive, isMoving };
     this.made_ms = wall_ms;
     this.isFresh = true;
-    // Once the teacher lets time run, the answer is on screen anyway.
-    const interruptsVote = this.classroom?.classView?.interrupts_vote && !playhead.pace.running;
     this.view = {
       at_us,
       isLive,
@@ -598,19 +545,8 @@ export class App {
       scene,
       other: other && otherScene ? { ...other, scene: otherScene } : null,
       selection,
-      hidesHolds: Boolean(this.classroom?.classView?.activity),
-      hidesThreshold: this.hidesThreshold || this.classroom?.isPausedForVote || interruptsVote,
-      question: this.question,
-      describe: this.describe,
-      hidesRule: this.hidesRule || interruptsVote,
-      hidesEffect: this.hidesEffect || interruptsVote,
-      isLesson: this.boot.lesson !== undefined,
-      hidesQuorums: this.boot.lesson?.hides_quorums === true,
-      hasGossip: this.boot.lesson?.has_gossip,
-      bystanders: this.bystanders,
-      excerpt: this.excerpt,
-      prepared_us: this.boot.lesson?.prepared_us,
-      side: other ? this.side : null,
+      mode,
+      side: other ? mode.story.side : null,
     };
     for (const part of this.parts) this.due.add(part);
     return this.view;

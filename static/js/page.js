@@ -3,6 +3,7 @@
  *
  * @import { Boot } from "./app.js"
  * @import { Where } from "./connection.js"
+ * @import { Mode } from "./mode.js"
  * @import { Frame, Joined } from "./wire.js"
  */
 
@@ -25,10 +26,11 @@ const DAY_MS = 86_400_000;
  * Connect and return the app. The page then starts its parts.
  * @param {Boot} boot
  * @param {Where} where
+ * @param {(app: App) => Mode} modeOf
  * @param {(app: App, joined: Joined) => void} onRoom called before the app switches to the room, while it still has
  *   the previous one
  */
-export function openPage(boot, where, onRoom) {
+export function openPage(boot, where, modeOf, onRoom) {
   const playhead = new Playhead();
   const firstFrame = where.waits ? boot.first_frame : undefined;
   let lateTimer = 0;
@@ -85,15 +87,17 @@ export function openPage(boot, where, onRoom) {
   });
   const { classroom } = where;
   useToken(classroom?.token ?? null);
+  /** @type {App} */
   const app = new App({
     root: document.body,
     boot,
     connection,
-    actions: new Actions(connection, playhead),
+    actions: new Actions(connection, playhead, () => app.can("arrange")),
     playhead,
     selection: new Selection(),
+    modeOf,
+    classroom,
   });
-  app.classroom = classroom ?? null;
   classroom?.on(["class", "own_view", "teacher_view", "roster", "item", "access_ended"], () => app.wake());
   if (firstFrame) {
     playhead.receive(firstFrame);

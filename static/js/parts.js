@@ -45,7 +45,7 @@ const ON_DEMAND = [
   },
   {
     isNeeded: ({ scene }, app) =>
-      scene.cluster.session !== "none" || (app.introduced?.has("sessions") ?? isOpen("history")),
+      scene.cluster.session !== "none" || (app.mode.controls?.has("sessions") ?? isOpen("history")),
     load: async () => (await import("./rooms/analysis/sessions.js")).Sessions,
     styles: "sessions",
   },
@@ -55,7 +55,7 @@ const ON_DEMAND = [
   },
   {
     // Until a new sandbox has its room, no setting can differ from its default.
-    isNeeded: (_, app) => app.introduced?.has("settings") ?? (app.joined !== null || isOpen("more-rows")),
+    isNeeded: (_, app) => app.mode.controls?.has("settings") ?? (app.joined !== null || isOpen("more-rows")),
     load: async () => (await import("./rooms/settings/more_settings.js")).MoreSettings,
     styles: "settings",
   },
@@ -75,8 +75,6 @@ const ON_DEMAND = [
 export function parts(app) {
   startRows(() => app.redraw());
   startPops();
-  // A lesson's text is about one key.
-  app.followsKey = !app.boot.lesson;
   const travel = new Travel(app);
   const clients = new ClientControls(app);
   startKeys(app, travel, clients);

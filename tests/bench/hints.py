@@ -30,12 +30,13 @@ SLUGS = ("tune-w-r-n", "data-centers")
 
 # Only the move runs on a fast clock. A workload at that speed would keep the page busier than it is for a learner.
 _MOVE = """async (command) => {
-  const { actions, connection, lessonClock, playhead } = quorumscope;
+  const { actions, connection, playhead } = quorumscope;
+  const { coach } = quorumscope.mode.lesson.clock;
   const { speed } = playhead.pace;
   await actions.send(command);
-  if (lessonClock.coach.turns.isSettled) return;
+  if (coach.turns.isSettled) return;
   await connection.command({ type: "set_speed", speed: Math.min(0.1, 10 * speed) });
-  while (!lessonClock.coach.turns.isSettled) await new Promise(requestAnimationFrame);
+  while (!coach.turns.isSettled) await new Promise(requestAnimationFrame);
   await connection.command({ type: "set_speed", speed });
 }"""
 # An event has the time of the press, so the wait for a busy page counts, too.
@@ -46,7 +47,7 @@ _TIME_NEXT_PRESS = """() => {
     do {
       await new Promise(requestAnimationFrame);
       // A workload can reach the goal at any moment.
-      if (quorumscope.lessonClock.coach.course.isDone) return null;
+      if (quorumscope.mode.lesson.clock.coach.course.isDone) return null;
     } while (!advice.checkVisibility());
     // The next task comes after the frame is painted.
     await new Promise((done) => setTimeout(done));
@@ -62,7 +63,7 @@ def open_goal(page: Page, url: str, lesson: Lesson, step: LessonStep) -> None:
     page.add_init_script(f"localStorage['quorumscope.progress'] = {json.dumps(json.dumps(progress))}")
     page.goto(url)
     ready(page)
-    page.wait_for_function("() => quorumscope.joined && quorumscope.lessonClock.coach.maps.url === null")
+    page.wait_for_function("() => quorumscope.joined && quorumscope.mode.lesson.clock.coach.maps.url === null")
 
 
 def hint_times_ms(browser: Browser, url: str, lesson: Lesson, step: LessonStep) -> Iterator[float]:

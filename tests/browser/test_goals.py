@@ -25,7 +25,7 @@ CLICK_ANY = """(share) => {
 }"""
 
 IS_AT_REST = (
-    "() => { const { coach } = quorumscope.lessonClock; return coach.isReached || coach.advice.type !== 'wait'; }"
+    "() => { const { coach } = quorumscope.mode.lesson.clock; return coach.isReached || coach.advice.type !== 'wait'; }"
 )
 
 
@@ -77,7 +77,7 @@ def follow_hints(learner: Learner) -> None:
         if advice.is_hidden():
             continue
         learner.check_in_sight("#lesson-advice")
-        kind = page.evaluate("quorumscope.lessonClock.coach.advice.type")
+        kind = page.evaluate("quorumscope.mode.lesson.clock.coach.advice.type")
         assert kind != "restart", "the step began in a situation that isn't on its map"
         if kind == "closest":
             return

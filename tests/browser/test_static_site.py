@@ -283,7 +283,7 @@ def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path
 
     learner = Learner(page.context, host, built_in().get("five-masters"), Mouse)
     learner.next_step()
-    learner.page.wait_for_function("() => quorumscope.lessonClock.coach.maps.has({ id: 'puzzle' })")
+    learner.page.wait_for_function("() => quorumscope.mode.lesson.clock.coach.maps.has({ id: 'puzzle' })")
     learner.do()
     assert learner.known["done"]
     replaced = learner.room

@@ -88,7 +88,7 @@ def test_a_whole_lesson(server: Server, webkit: WebKit) -> None:
             webkit.wait("!document.querySelector('#stage g.node[data-status=down]')")
         make_the_moves(webkit, step)
         if step.impossible:
-            webkit.wait("quorumscope.lessonClock.coach.advice.type === 'closest'")
+            webkit.wait("quorumscope.mode.lesson.clock.coach.advice.type === 'closest'")
         if step.kind != "puzzle":
             webkit.wait(f"({NUMBERS})().every(([, , , value]) => value !== null)")
             webkit.press("#lesson-impossible" if step.impossible else "#lesson-next.primary")

@@ -49,8 +49,8 @@ def _lesson(lesson: Lesson) -> Still:
     before = [at_us for at_us in requests if at_us <= asked_us]
     writes = (at_us for at_us, request in requests.items() if request.value or request.type == "client_request")
     at_us = max(before) if before else min(writes)
-    shown = {"hidesQuorums": experiment.hides_quorums, "hidesThreshold": experiment.hides_threshold(place)}
-    return Still(changes, at_us, shown=shown | {"prepared_us": ready_us})
+    hides = {"quorums": experiment.hides_quorums, "threshold": experiment.hides_threshold(place)}
+    return Still(changes, at_us, hides=hides, prepared_us=ready_us)
 
 
 def _challenge(challenge: BreakChallenge | BuildChallenge) -> Still:
@@ -70,7 +70,7 @@ def _figure(figure: Figure) -> Still:
     changes = clip.changes
     while clip := clip.parent:
         changes = clip.changes + changes
-    return Still(changes, last.run.now_us, (1290, 645), "x", {"hidesQuorums": not figure.has_quorums}, last.operation)
+    return Still(changes, last.run.now_us, (1290, 645), "x", {"quorums": not figure.has_quorums}, last.operation)
 
 
 def _outcome(changes: Sequence[Change]) -> Still:

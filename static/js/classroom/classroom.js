@@ -4,6 +4,7 @@
  * @import { App, Boot } from "../app.js"
  * @import { Role } from "../lib/sign_ins.js"
  * @import { ClassRequests } from "../lib/class_requests.js"
+ * @import { Mode } from "../mode.js"
  *
  * @typedef {{ label: string, go: (() => unknown) | null, isFinal?: boolean }} TeacherAction a button of the teacher's;
  *   go null: wait; isFinal: it can't be taken back
@@ -21,9 +22,10 @@ const RETRY_MS = 2000;
 /**
  * @param {Boot} boot
  * @param {Role} role
+ * @param {(app: App) => Mode} modeOf
  * @returns {Promise<{ app: App, classroom: Classroom, requests: ClassRequests } | null>} null: it isn't signed in
  */
-export async function openClass(boot, role) {
+export async function openClass(boot, role, modeOf) {
   const requests = await entrance.enterClass(boot.class_id ?? "", role);
   const { id, token } = requests;
   if (!token) return null;
@@ -32,7 +34,7 @@ export async function openClass(boot, role) {
   const classroom = new Classroom(id, token);
   classroom.on(["class"], () => (document.body.dataset.item = classroom.classView?.item?.kind ?? "sandbox"));
   followItem(classroom, requests);
-  return { app: openPage(boot, { ...boot, room: null, classroom }, () => {}), classroom, requests };
+  return { app: openPage(boot, { ...boot, room: null, classroom }, modeOf, () => {}), classroom, requests };
 }
 
 /** Load the details of each item that has any. @param {Classroom} classroom @param {ClassRequests} requests */

@@ -37,7 +37,7 @@ export class FewClients {
     const isCrowded = scene.clients.length > CLIENTS_FIT[this.narrow.matches ? "narrow" : "wide"];
     this.button.hidden = !isCrowded || this.stages.row.hidden;
     setText(this.button, this.showsAll ? t("student.few_clients") : t("student.all_clients", {}, scene.clients.length));
-    const { own } = this.app;
+    const { own } = view.mode;
     const shown = [...new Set([own, view.selection.thing?.id, ...activeClients(scene)])]
       .filter((id) => scene.clients.some((client) => client.id === id))
       .slice(0, CLIENTS_FIT.narrow);

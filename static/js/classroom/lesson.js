@@ -2,7 +2,7 @@
  * A lesson in a live class. Everyone is at the teacher's step, and its prediction is the class's question.
  * Students try each goal first. Then the teacher plays one student's solution, or the lesson's.
  *
- * @import { App, LessonPlan, Part } from "../app.js"
+ * @import { App, Boot, LessonPlan, Part } from "../app.js"
  * @import { CoachView } from "../lessons/coach_view.js"
  * @import { LessonCommand } from "../lessons/moves.js"
  * @import { Classroom } from "../model/classroom.js"
@@ -15,15 +15,16 @@ import { Card } from "../lessons/card.js";
 import { Course, claimedBefore } from "../lessons/course.js";
 import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
+import { courseMode, planMode } from "../lessons/mode.js";
 import { labelOf } from "../lessons/moves.js";
 import { Sizes } from "../lessons/sizes.js";
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { SANDBOX } from "../mode.js";
 import { isInOtherLesson } from "./classroom.js";
 import { labelTasks, solvedCount } from "./cover.js";
 import { forgetHandIn, handIn as handInWorksheet, nextMoveIn } from "./live_worksheet.js";
 import { sendSolution } from "./send_solution.js";
-import { controlsFor } from "./student_room.js";
 
 /** The class's place in a lesson. Nothing in it counts as anyone's own progress. */
 class ClassCourse extends Course {
@@ -125,6 +126,15 @@ class ClassStepView extends StepView {
   }
 }
 
+/**
+ * Return the mode that the class builds on: that of the page's lesson, or else the sandbox's.
+ * @param {Boot} boot @param {LiveLesson | null} lesson null: it hasn't started yet, or there's none
+ */
+export function itemMode(boot, lesson) {
+  if (!boot.lesson) return SANDBOX;
+  return lesson?.mode ?? planMode(boot.lesson);
+}
+
 /** @implements {Part} */
 export class LiveLesson {
   /**
@@ -133,16 +143,22 @@ export class LiveLesson {
    */
   constructor(app, classroom, lesson, requestWords = () => true) {
     this.app = app;
+    this.plan = lesson;
     this.requestWords = requestWords;
     this.classroom = classroom;
     this.course = new ClassCourse(lesson, classroom);
+    /** Whether the page has got to the class's step. */
+    this.hasStarted = false;
     /** It starts once the class's step is known. @type {ClassCard | null} */
     this.card = null;
     /** The student's copy that was handed in last. */
     this.handedIn = "";
-    app.introduced = new Set();
     classroom.on(["class", "own_view"], () => this.follow());
     classroom.on(["class", "own_view", "teacher_view"], () => this.followExample());
+  }
+
+  get mode() {
+    return this.hasStarted ? courseMode(this.plan, this.course, this.card?.coach) : planMode(this.plan);
   }
 
   /** Go to the class's step, and start the lesson's parts the first time. */
@@ -161,7 +177,7 @@ export class LiveLesson {
       course.goTo(place);
       this.card?.arrive(false);
     } else course.notify();
-    if (!this.card) this.startParts(ownView.role === "student");
+    if (!this.hasStarted) this.startParts(ownView.role === "student");
   }
 
   /** The step's worksheet, if it has one. */
@@ -178,9 +194,9 @@ export class LiveLesson {
 
   /** @param {boolean} isStudent */
   startParts(isStudent) {
-    const { app, classroom, course } = this;
-    const limit = () => (isStudent ? controlsFor(classroom.ownView) : null);
-    new Controls(app, course, limit);
+    const { app, course } = this;
+    this.hasStarted = true;
+    new Controls(app, course);
     this.card = new ClassCard(app, course);
     startTerms(byId("prose"));
     if (isStudent) labelTasks(byId("prose"));
@@ -191,7 +207,7 @@ export class LiveLesson {
       new Results(app, course),
       this.card.coach,
       new ClassStepView(app, course),
-      new Sizes(course, app.boot.lesson),
+      new Sizes(course, this.plan),
     ];
     for (const part of parts) app.add(part);
   }

@@ -1,7 +1,6 @@
 /**
  * A live question and its votes, as all screens show them.
  *
- * @import { App } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { PollView, QuestionCard, VoteCounts } from "../wire.js"
  */
@@ -33,17 +32,6 @@ export function pollTexts({ card, step, text, choices }, prose) {
       ? t("lesson.unsure")
       : plain(section?.querySelector(`input[value="${CSS.escape(id)}"]`)?.closest("label"));
   return { question: plain(section?.querySelector("h2")), choices: choices.map(label) };
-}
-
-/**
- * Make the question the stage's headline for as long as the class votes.
- * @param {App} app @param {PollView | null} poll @param {ParentNode | null} prose as for `pollTexts`
- */
-export function askOnStage(app, poll, prose) {
-  const question = poll && isVoting(poll) ? pollTexts(poll, prose).question : "";
-  if (question === app.question) return;
-  app.question = question;
-  app.redraw();
 }
 
 /** Return an element's text on one line. @param {Element | null | undefined} element */

@@ -1,17 +1,19 @@
 /**
  * The words on the projector: the join code, and next to the stage the lesson's step, the question, or the results.
  *
- * @import { App, LessonStep, Part } from "../app.js"
+ * @import { App, LessonPlan, LessonStep, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, PollView } from "../wire.js"
  * @import { Worksheet } from "../worksheets/worksheet.js"
  */
+
 import { html, nothing, render } from "lit";
 import { reason } from "../course/story.js";
 import { claimedBefore } from "../lessons/course.js";
-import { colorValues, limitPicture, markGoals, showNumbers, stateLimit } from "../lessons/experiment.js";
+import { colorValues, markGoals, showNumbers, stateLimit } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { largeFigures, showFigures } from "../lessons/figures.js";
+import { planMode, stepMode } from "../lessons/mode.js";
 import { worksheetOf } from "../lessons/worksheets.js";
 import { byId, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
@@ -20,7 +22,7 @@ import { replayTitle } from "./be_the_node.js";
 import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedLine, wayTitle } from "./cover.js";
 import { codeLine } from "./door.js";
 import { questionWorksheet } from "./live_worksheet.js";
-import { askOnStage, isCurrentPrediction, pollTexts, setting, turnout, votes } from "./poll.js";
+import { isCurrentPrediction, pollTexts, setting, turnout, votes } from "./poll.js";
 import { fitText, showWhyEmpty } from "./projector.js";
 
 /** @implements {Part} */
@@ -34,11 +36,13 @@ export class ProjectorText {
     this.closest = byId("projector-closest");
     /** The prose of lessons by slug; null: still loading. @type {Map<string, Document | null>} */
     this.fetched = new Map();
+    /** The plan of the class's lesson, which comes with its prose. @type {LessonPlan | null} */
+    this.plan = null;
     /** The section of the prose that's on screen. @type {Element | null} */
     this.section = null;
     /** The figure of the prose that takes the stage's place. @type {HTMLElement | undefined} */
     this.figure = undefined;
-    /** The step that the picture is set up for. @type {LessonStep | undefined} */
+    /** The step that's on screen. @type {LessonStep | undefined} */
     this.lessonStep = undefined;
     /** That step's worksheet, which takes the stage's place, too. @type {Worksheet | undefined} */
     this.worksheet = undefined;
@@ -65,7 +69,6 @@ export class ProjectorText {
     setText(byId("projector-item"), view.item?.kind === "question" ? "" : (item?.title ?? ""));
     setText(byId("projector-mode"), showsCode ? "" : this.mode(view));
     render(view.code && !showsCode ? codeLine(view.code) : nothing, byId("projector-code"));
-    askOnStage(this.app, view.poll, this.prose());
     const results = view.poll && view.mode === "watch" ? this.poll(view.poll, view.here) : this.results(view);
     render(results ?? nothing, byId("projector-results"));
     Object.assign(document.body.dataset, { mode: view.mode, poll: view.poll?.phase ?? "" });
@@ -74,12 +77,21 @@ export class ProjectorText {
     fitText(this.side);
   }
 
-  /** Give the app the plan of the class's lesson, which comes with its prose. */
+  /** Read the plan of the class's lesson. The app's mode depends on it. */
   followPlan() {
-    const { boot } = this.app;
-    const plan = this.prose()?.getElementById("plan");
-    if (!plan) delete boot.lesson;
-    else if (boot.lesson?.slug !== this.classroom.lesson) boot.lesson = JSON.parse(plan.textContent);
+    const plan = this.prose?.getElementById("plan");
+    if (!plan) this.plan = null;
+    else if (this.plan?.slug !== this.classroom.lesson) this.plan = JSON.parse(plan.textContent);
+    this.app.wake();
+  }
+
+  /** The mode of the class's lesson; null: there's none, or it's still loading. */
+  get itemMode() {
+    const { plan, prose } = this;
+    const { classView } = this.classroom;
+    if (!plan || !prose || !classView) return null;
+    const step = this.stepOf(classView);
+    return step ? stepMode(plan, step, prose) : planMode(plan);
   }
 
   /** Say what the students are doing. @param {ClassView} view */
@@ -91,12 +103,12 @@ export class ProjectorText {
 
   /** @param {ClassView} view */
   stepOf({ step }) {
-    return this.app.boot.lesson?.steps.find(({ id }) => id === step);
+    return this.plan?.steps.find(({ id }) => id === step);
   }
 
   /** @param {PollView} poll @param {number} here */
   poll(poll, here) {
-    const { question, choices } = pollTexts(poll, this.prose());
+    const { question, choices } = pollTexts(poll, this.prose);
     // The prediction's own step already has the question.
     if (poll.tally && isCurrentPrediction(poll, this.classroom)) return votes(choices, poll.tally);
     if (poll.tally) return html`<h2>${question}</h2>${votes(choices, poll.tally)}${reason(poll)}`;
@@ -123,12 +135,13 @@ export class ProjectorText {
   draw() {
     const { app, step } = this;
     const { timeline } = app.run;
-    const { classView } = this.classroom;
-    const section = this.prose()?.querySelector(`[data-step="${CSS.escape(classView?.step ?? "")}"]`) ?? null;
-    const steps = app.boot.lesson?.steps ?? [];
+    const { classView, lesson } = this.classroom;
+    if (lesson !== null && !this.fetched.has(lesson)) void this.fetch(lesson);
+    const section = this.prose?.querySelector(`[data-step="${CSS.escape(classView?.step ?? "")}"]`) ?? null;
+    const steps = this.plan?.steps ?? [];
     const place = steps.findIndex(({ id }) => id === classView?.step);
     const lessonStep = /** @type {LessonStep | undefined} */ (steps[place]);
-    if (lessonStep !== this.lessonStep) this.enter(lessonStep, section);
+    if (lessonStep !== this.lessonStep) this.enter(lessonStep);
     const worksheet = this.worksheet ?? questionWorksheet(this.classroom);
     worksheet?.follow(this.classroom.teacherView?.view.figure ?? "");
 
@@ -147,9 +160,8 @@ export class ProjectorText {
       task.classList.toggle("met", isMet(timeline, task.getAttribute("data-task") ?? ""));
   }
 
-  /** @param {LessonStep | undefined} step @param {Element | null} section its text */
-  enter(step, section) {
-    limitPicture(this.app, step, section);
+  /** @param {LessonStep | undefined} step */
+  enter(step) {
     this.lessonStep = step;
     this.worksheet = step?.worksheet ? worksheetOf(step, () => this.show()) : undefined;
     void this.worksheet?.open(step?.worksheet?.taps);
@@ -191,11 +203,9 @@ export class ProjectorText {
     fitText(this.side);
   }
 
-  /** Return the current lesson's prose, if it's loaded. The page doesn't reload for it, so it stays in full screen. */
-  prose() {
-    const slug = this.classroom.lesson;
-    if (slug !== null && !this.fetched.has(slug)) void this.fetch(slug);
-    return this.fetched.get(slug ?? "") ?? null;
+  /** The current lesson's prose, if it's loaded. The page doesn't reload for it, so it stays in full screen. */
+  get prose() {
+    return this.fetched.get(this.classroom.lesson ?? "") ?? null;
   }
 
   /** @param {string} slug */

@@ -5,6 +5,7 @@
  * @import { ClassRequests } from "../lib/class_requests.js"
  * @import { ClusterStill, LectureQuestion, QuestionCluster } from "../wire.js"
  */
+
 import { html, nothing } from "lit";
 import { Thumbnail } from "../draw/thumbnail.js";
 import { mayRetry } from "../lib/class_requests.js";
@@ -12,6 +13,7 @@ import { createElement } from "../lib/dom.js";
 import { recordingUrl } from "../lib/recording_url.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
+import { hiding, WHOLE_PICTURE } from "../model/picture_mode.js";
 import { keyOfResult, timelineOf } from "../model/saved_run.js";
 import { titlesOf } from "../rooms/analysis/comparison_titles.js";
 
@@ -72,5 +74,5 @@ function draw(figure, { key, replay }, { at_us, changes, comparison }) {
   show(html`${titled}${link ?? nothing}`, figure);
   // As during the vote, because how many answers an operation needs can be the question.
   for (const [side, picture] of pictures.entries())
-    picture.show({ now_us: at_us, changes: sides[side] }, { hidesThreshold: true });
+    picture.show({ now_us: at_us, changes: sides[side] }, hiding(WHOLE_PICTURE, { threshold: true }));
 }

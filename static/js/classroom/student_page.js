@@ -9,19 +9,22 @@ import { parts } from "../parts.js";
 import { Stages } from "../rooms/views.js";
 import { openClass, turnToLessons } from "./classroom.js";
 import { FewClients } from "./few_clients.js";
-import { LiveLesson } from "./lesson.js";
-import { AssignedRoom, Permissions } from "./student_room.js";
+import { itemMode, LiveLesson } from "./lesson.js";
+import { studentMode } from "./mode.js";
+import { AssignedRoom, followPermissions } from "./student_room.js";
 import { StudentScreen } from "./student_screen.js";
 import { WithheldWords } from "./withheld_words.js";
 
 /** @type {import("../app.js").Boot} */
 const boot = readBoot();
-const opened = await openClass(boot, "student");
+/** @type {LiveLesson | null} */
+let lesson = null;
+const opened = await openClass(boot, "student", (app) => studentMode(itemMode(boot, lesson), app));
 if (opened) {
   const { app, classroom, requests } = opened;
   turnToLessons("class", app, classroom);
   new AssignedRoom(app, classroom);
-  new Permissions(app, classroom);
+  followPermissions(app, classroom);
   void handInWaiting();
   useAssignment({
     isAssigned: true,
@@ -37,10 +40,9 @@ if (opened) {
     part instanceof Stages && !boot.lesson ? new FewClients(app, part) : part,
   );
   const screen = new StudentScreen(app, classroom);
-  const lessons = [];
   if (boot.lesson) {
     const words = new WithheldWords(boot.lesson, () => classroom.receive("class", classroom.classView));
-    lessons.push(new LiveLesson(app, classroom, boot.lesson, (place) => words.request(place)));
+    lesson = new LiveLesson(app, classroom, boot.lesson, (place) => words.request(place));
   }
-  app.start([...roomParts, screen.following, screen.overlayView, ...lessons]);
+  app.start([...roomParts, screen.following, screen.overlayView, ...(lesson ? [lesson] : [])]);
 } else location.replace(urlOf(`class/${boot.class_id}`));

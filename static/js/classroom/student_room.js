@@ -1,12 +1,11 @@
 /**
  * A student's page is in the room that the class assigns, and offers what they may do there.
  *
- * The server enforces the rules (webapp/classroom/people/permissions.py). The page follows them to offer only what works.
- *
- * @import { App, Permission } from "../app.js"
+ * @import { App } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { OwnView } from "../wire.js"
  */
+import { showControls } from "../lessons/experiment.js";
 import { isInOtherLesson } from "./classroom.js";
 
 /** Refusals that need no retry: the class has moved on and the next update says where. */
@@ -15,20 +14,6 @@ const ELSEWHERE = new Set(["not_your_room"]);
 /** First delay before a retry. It doubles each time. */
 const RETRY_MS = 1000;
 const RETRY_MAX_MS = 16000;
-
-const TO_LOOK = [
-  "hash-ring",
-  "sessions",
-  "spacetime",
-  "time",
-  "inspector",
-  "operations",
-  "log",
-  "verdict",
-  "conditions",
-  "lab",
-];
-const TO_OPERATE = ["clients", "read-one", "how"];
 
 /**
  * Take the page to the room of the class. Each step finishes before the next one starts, even if the class
@@ -95,62 +80,15 @@ export class AssignedRoom {
   }
 }
 
-/**
- * Return the controls that a student may use now (`data-control`); null: all. A lesson also hides the controls that its
- * steps haven't introduced yet. Pure.
- * @param {OwnView | null} ownView
- * @returns {Set<string> | null}
- */
-export function controlsFor(ownView) {
-  const permissions = permissionsFor(ownView);
-  if (permissions.has("arrange")) return null;
-  return new Set([...TO_LOOK, ...(permissions.has("operate") ? TO_OPERATE : [])]);
-}
-
-/**
- * Return what a student may do to the cluster now. Without a copy or client, that's nothing yet. Pure.
- * @param {OwnView | null} ownView
- * @returns {Set<Permission>}
- */
-function permissionsFor(ownView) {
-  if (!ownView || ownView.room === null || ownView.mode === "watch") return new Set();
-  return new Set(ownView.mode === "solo" ? ["operate", "break", "arrange"] : ["operate"]);
-}
-
-export class Permissions {
-  /** @param {App} app @param {Classroom} classroom */
-  constructor(app, classroom) {
-    this.app = app;
-    this.classroom = classroom;
-    this.elements = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-control]")]);
-    this.applied = "";
-    classroom.on(["own_view"], () => this.show());
-    this.show();
-  }
-
-  show() {
-    const { app, classroom } = this;
-    const { ownView } = classroom;
-    const permissions = permissionsFor(ownView);
-    const own = ownView?.client ?? null;
-    const applied = JSON.stringify([...permissions, own]);
-    if (applied === this.applied) return;
-    this.applied = applied;
-    app.permissions = permissions;
-    app.own = own;
-    app.actions.forks = permissions.has("arrange");
-    document.body.dataset.permissions = [...permissions].join(" ");
-    app.redraw();
-    if (app.boot.lesson) return;
-    this.showControls(controlsFor(ownView));
-  }
-
-  /** @param {Set<string> | null} controls */
-  showControls(controls) {
-    this.app.introduced = controls;
-    for (const element of this.elements) {
-      const names = (element.dataset.control ?? "").split(" ");
-      element.toggleAttribute("data-in", controls === null || names.some((name) => controls.has(name)));
-    }
-  }
+/** Show only the controls that the student may use. A lesson does that for its page. @param {App} app @param {Classroom} classroom */
+export function followPermissions(app, classroom) {
+  const show = () => {
+    const { permissions, controls, lesson } = app.mode;
+    const names = [...permissions].join(" ");
+    if (names === document.body.dataset.permissions) return;
+    document.body.dataset.permissions = names;
+    if (!lesson) showControls(controls);
+  };
+  classroom.on(["own_view"], show);
+  show();
 }

@@ -34,7 +34,7 @@ import {
 import { button } from "./forms.js";
 import { questionWorksheet } from "./live_worksheet.js";
 import { OverlayView } from "./overlay_view.js";
-import { askOnStage, isCurrentPrediction, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
+import { isCurrentPrediction, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
 import { sentRunLink } from "./sent_runs.js";
 import { Following } from "./shared_view.js";
 import { StudentEnding } from "./student_ending.js";
@@ -121,7 +121,6 @@ export class StudentScreen {
     this.frame?.showButtons(own.mode !== "watch");
     this.showChallenge(view);
     this.ending?.show();
-    askOnStage(this.app, view.poll, document.getElementById("prose"));
     this.announce(view.poll);
     this.announceSentRun(view);
   }

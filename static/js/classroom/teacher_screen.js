@@ -21,7 +21,7 @@ import { copyLinkButton, doorChoice, waitingButton, waitingList } from "./door.j
 import { button, Dialog, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
 import { questionWorksheet } from "./live_worksheet.js";
-import { askOnStage, isVoting, pollTexts, setting, turnout, votes } from "./poll.js";
+import { isVoting, pollTexts, setting, turnout, votes } from "./poll.js";
 import { offerSending } from "./sent_runs.js";
 import { ViewSharing } from "./shared_view.js";
 
@@ -163,7 +163,7 @@ export class TeacherScreen {
     byId("add-distance").hidden = !this.classroom.classView?.item?.is_what_if || hasDistance;
     if (this.room !== this.app.run.room) this.show();
     // New controls have to wait for the vote, too.
-    if (this.app.held !== null) hold(true);
+    if (this.app.mode.held !== null) hold(true);
   }
 
   show() {
@@ -176,8 +176,7 @@ export class TeacherScreen {
     this.hasBegun = true;
     this.room = app.run.room;
 
-    this.holdInputDuringVote();
-    askOnStage(app, view.poll, document.getElementById("prose"));
+    hold(app.mode.held !== null);
     this.showStage();
     document.body.dataset.poll = view.poll?.phase ?? "";
     setText(byId("live-notice"), this.notice(view));
@@ -210,15 +209,6 @@ export class TeacherScreen {
     setText(byId("stage-label"), t(`live.${audience}`));
   }
 
-  holdInputDuringVote() {
-    const { app } = this;
-    const reason = this.classroom.isAsking ? t("poll.paused") : null;
-    if (reason === app.held) return;
-    app.held = reason;
-    hold(reason !== null);
-    app.redraw();
-  }
-
   /** Show a cover, the gallery of the students' copies, or the cluster. */
   showStage() {
     const { classroom } = this;
@@ -233,7 +223,8 @@ export class TeacherScreen {
 
   /** Say that a vote has paused the cluster, or whose copy or way is on screen; "": neither. @param {ClassView} view */
   notice({ poll, step, solution, run: shownRun }) {
-    const { held, run } = this.app;
+    const { held } = this.app.mode;
+    const { run } = this.app;
     if (held && poll && isVoting(poll)) return held;
     const name = this.ownerOf(run.room)?.name;
     if (step && shownRun !== null) return solution ? wayTitle(this.step) : t("live.no_way");

@@ -34,7 +34,7 @@ export class RoomConsole {
 
   /** Whether there's a room, and no lesson or class is in charge of it. */
   get isFree() {
-    return this.hasRoom && !this.app.boot.lesson && !this.app.classroom;
+    return this.hasRoom && !this.app.mode.lesson && !this.app.classroom;
   }
 
   /** @param {string} text */
@@ -92,16 +92,16 @@ export class RoomConsole {
     if (!session) return;
 
     const { lines, isNews } = this.follow(view);
-    const lesson = app.lessonControls();
+    const lesson = app.mode.lesson?.controls;
     const mayType = this.hasRoom && app.can("operate") && app.can("break");
     const undoButton = html`<button class="button link-button console-undo" type="button"
       aria-disabled=${lines.length === 0} @click=${() => this.undo()}>${t("terminal.undo")}</button>`;
     const status = t("terminal.status", { host: session.host, level: session.level, copies: cluster.n });
-    terminal.box.toggleAttribute("data-guided", lesson !== null && !app.isAtGoal);
+    terminal.box.toggleAttribute("data-guided", lesson?.isGuided ?? false);
     terminal.show({
       lines,
       session,
-      takesInput: app.held === null && (lesson?.takesLines ?? mayType),
+      takesInput: app.mode.held === null && (lesson?.takesLines ?? mayType),
       status: html`<b>${status}</b>${this.isFree ? undoButton : nothing}`,
       waiting: this.waiting.map(({ text }) => text),
       isQuiet: !isNews,

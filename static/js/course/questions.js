@@ -28,12 +28,14 @@
  * @property {(place: number) => boolean} [hidesReplicas] whether it would give the answer away which nodes are replicas
  * @property {(text: string) => unknown} [markUp] returns a situation or an explanation as it's shown
  */
+
 import { html, keyed, nothing } from "lit";
 import { announce, focusText } from "../lib/announcer.js";
 import { byId, onClick, oneAtATime, onSubmit, setLabel, setText } from "../lib/dom.js";
 import { announced, show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
+import { PLAIN } from "../mode.js";
 import { clusterText } from "../model/cluster_text.js";
 import { pictureOf } from "../model/picture.js";
 import { sceneAt } from "../model/scene.js";
@@ -54,7 +56,8 @@ export function startQuestions(source) {
   const form = byId("question");
   const forward = byId("go", HTMLButtonElement);
   const review = byId("review", HTMLAnchorElement);
-  const playback = new FramedPlayback(root);
+  let mode = PLAIN;
+  const playback = new FramedPlayback(root, { modeOf: () => mode });
   /**
    * @type {{ place: number, question?: Question, chosen?: string, problem?: string, showsFinePrint?: boolean,
    *   watched?: string, byHand?: HandQuestion, worksheet?: Worksheet }}
@@ -154,8 +157,8 @@ export function startQuestions(source) {
     const at_us = answer && source.showsAllRuns ? card.from_us : card.at_us;
     // A decision's situation tells of what comes after its picture. The usual caption would seem to contradict it.
     const isBeforeSituation = card.situation && !answer && !source.showsAllRuns;
-    playback.app.question = isBeforeSituation ? t("question.start") : "";
-    playback.app.describe = !answer && source.hidesReplicas?.(current.place) ? withoutReplicaMarks : undefined;
+    const describe = !answer && source.hidesReplicas?.(current.place) ? withoutReplicaMarks : null;
+    mode = { ...PLAIN, question: isBeforeSituation ? t("question.start") : "", describe };
     playback.show({ timeline }, { to_us: answer?.until_us ?? card.at_us }, at_us);
     if (answer) playback.play({ within_ms: RUN_MS });
   }
@@ -317,7 +320,9 @@ function withoutReplicaMarks(picture) {
 function clusterAt({ changes, at_us }) {
   const timeline = Timeline.of(changes, at_us);
   const scene = sceneAt(timeline, at_us, "x");
-  return scene ? clusterText(pictureOf({ scene, timeline, at_us, isMoving: false, selection: new Selection() })) : "";
+  if (!scene) return "";
+  const shown = { scene, timeline, at_us, isMoving: false, selection: new Selection(), mode: PLAIN };
+  return clusterText(pictureOf(shown));
 }
 
 /** Return the slug of the lesson that a wrong choice names, if any. @param {Question} [question] */

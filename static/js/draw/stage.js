@@ -177,7 +177,7 @@ export class Stage {
 
   /** Return a moment's picture, and load what it needs. @param {Shown} shown */
   pictureToDraw(shown) {
-    const picture = shown.describe?.(pictureOf(shown), shown) ?? pictureOf(shown);
+    const picture = shown.mode.describe?.(pictureOf(shown), shown) ?? pictureOf(shown);
     const missing = Object.keys(ON_DEMAND).filter((name) => !MARKS[name] && ON_DEMAND[name].isNeeded(picture));
     if (missing.length && !this.isLoading) void this.load(missing);
     return picture;
@@ -276,11 +276,12 @@ function footKindOf({ coordinators, hasPaxos }) {
 }
 
 /** Return how much the nodes send to each other. @param {Picture} picture @param {Shown} shown @returns {Plan["arches"]} */
-function archesOf({ cluster, hasNoArches }, { hasGossip }) {
+function archesOf({ cluster, hasNoArches }, { mode }) {
+  const { hasGossip } = mode.story;
   if (hasNoArches) return "never";
   if (cluster.gossip_every_us) return "often";
   if (hasGossip) return "rounds";
-  return hasGossip === undefined || cluster.sloppy ? "rarely" : "never";
+  return hasGossip === null || cluster.sloppy ? "rarely" : "never";
 }
 
 /** Return how gossip takes the stage, if it does. @param {Picture} picture @returns {Plan["gossip"]} */

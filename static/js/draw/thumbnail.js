@@ -4,7 +4,9 @@
  * @import { Frame } from "../wire.js"
  * @import { Shown } from "../model/picture_types.js"
  */
+
 import { createElement } from "../lib/dom.js";
+import { WHOLE_PICTURE } from "../model/picture_mode.js";
 import { sceneAt } from "../model/scene.js";
 import { Selection } from "../model/selection.js";
 import { Timeline } from "../model/timeline.js";
@@ -24,13 +26,13 @@ export class Thumbnail {
     this.stage = new Stage(this.box, { onResize: () => this.draw() }, { isSmall, isPicture: true });
   }
 
-  /** @param {Pick<Frame, "now_us" | "changes">} frame a keyframe @param {{ hidesThreshold?: boolean }} [hidden] */
-  show(frame, hidden = {}) {
+  /** @param {Pick<Frame, "now_us" | "changes">} frame a keyframe */
+  show(frame, mode = WHOLE_PICTURE) {
     const timeline = new Timeline();
     const at_us = frame.now_us;
     timeline.begin(frame.changes, at_us);
     const scene = sceneAt(timeline, at_us, this.app.key);
-    this.view = scene && { ...hidden, at_us, isMoving: false, timeline, scene, selection: new Selection() };
+    this.view = scene && { mode, at_us, isMoving: false, timeline, scene, selection: new Selection() };
     this.draw();
   }
 

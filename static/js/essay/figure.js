@@ -8,6 +8,7 @@
  * @import { Value } from "../model/values.js"
  * @import { Button, Clip, ClipFacts, ClipRecording } from "./clips.js"
  */
+
 import { html, nothing } from "lit";
 import { Stage } from "../draw/stage.js";
 import { valueChip, valueShape } from "../draw/values.js";
@@ -20,6 +21,7 @@ import { listed, sampleText, t } from "../lib/words.js";
 import { CHIP } from "../model/caption_parts.js";
 import { clusterText } from "../model/cluster_text.js";
 import { pictureOf } from "../model/picture.js";
+import { hiding, WHOLE_PICTURE, withStory } from "../model/picture_mode.js";
 import { sceneAt } from "../model/scene.js";
 import { Selection } from "../model/selection.js";
 import { VALUES } from "../model/values.js";
@@ -173,16 +175,9 @@ export class Figure {
     const selection = new Selection();
     if (operation) selection.change({ kind: "operation", id: operation, isOffered: true });
     const describe = (/** @type {Picture} */ picture) => this.describe(picture);
-    return {
-      scene,
-      timeline,
-      at_us,
-      isMoving: this.moment !== null,
-      selection,
-      hasGossip: Boolean(this.root.dataset.arches),
-      hidesQuorums: !recording.has_quorums,
-      describe,
-    };
+    const explained = hiding({ ...WHOLE_PICTURE, describe }, { quorums: !recording.has_quorums });
+    const mode = withStory(explained, { hasGossip: Boolean(this.root.dataset.arches) });
+    return { scene, timeline, at_us, isMoving: this.moment !== null, selection, mode };
   }
 
   /** Leave out what the text hasn't come to yet. @param {Picture} picture @returns {Picture} */

@@ -134,7 +134,7 @@ export class CounterexampleDialog {
   /** Return what the last step's button does: take over the fix if that's allowed, and close. @param {ShownFix | null} fix */
   ending(fix) {
     const { app, dialog } = this;
-    const canUse = fix && app.can("arrange") && !app.boot.lesson;
+    const canUse = fix && app.can("arrange") && !app.mode.lesson;
     const finish = () => {
       dialog.close();
       if (canUse) void changeSettings(app, fix.settings);

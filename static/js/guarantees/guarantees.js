@@ -55,7 +55,7 @@ export class GuaranteesCard {
 
   /** Show the guarantees of these settings. @param {ClusterState} cluster */
   update(cluster) {
-    const isWithheld = wouldSpoil(this.app);
+    const isWithheld = this.app.mode.hides.guarantees;
     const query = queryOf(this.settings, cluster);
     this.followRun();
     if (query === this.query && isWithheld === this.isWithheld) return;
@@ -289,15 +289,6 @@ function signedRow(name, sign, isBusy, content) {
     ${keyed(sign, html`<span class="chip square guarantee-sign" aria-hidden="true">${SIGNS[sign]}</span>`)}
     <div ${announcedLater} aria-busy=${isBusy}>${content}</div>
   </li>`;
-}
-
-/**
- * Return true while the card could give away the answer to a lesson's question, a poll, or a class activity.
- * @param {App} app
- */
-function wouldSpoil({ hasOpenQuestion, classroom }) {
-  const { poll, activity, run } = classroom?.classView ?? {};
-  return hasOpenQuestion || Boolean(poll && poll.phase !== "answered") || Boolean(activity && run === null);
 }
 
 /** @param {{ name: string }[]} settings @param {Record<string, any>} cluster */

@@ -112,7 +112,7 @@ export class SettingsControls {
       if (slider.value !== value) slider.value = value;
       setText(byId(`show-${name}`, HTMLElement), value);
     }
-    if (!cluster || this.app.introduced?.has("quorum") === false) return;
+    if (!cluster || this.app.mode.controls?.has("quorum") === false) return;
     this.card ??= import("./guarantees.js").then(
       ({ GuaranteesCard }) => new GuaranteesCard(this.app, this.app.boot.settings),
     );

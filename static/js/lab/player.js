@@ -14,10 +14,13 @@
  *
  * @typedef {{ at_us: number, command: Record<string, unknown> }} LiveMove
  */
+
 import { html, nothing } from "lit";
 import { createElement } from "../lib/dom.js";
 import { announced, show, style } from "../lib/templates.js";
 import { t } from "../lib/words.js";
+import { PLAIN } from "../mode.js";
+import { hiding } from "../model/picture_mode.js";
 import { actorsOf } from "../model/scene.js";
 import { VALUES } from "../model/values.js";
 import { Playback } from "../player/playback.js";
@@ -49,9 +52,12 @@ export class RunPlayer {
       switchOf: (node) =>
         this.isLive ? () => this.act({ type: this.isDown(node) ? "restart" : "crash", node }) : null,
     };
-    this.playback = new Playback(card, { handlers });
+    /** Completes the picture with what the recording knows. @type {import("../mode.js").Mode["describe"]} */
+    this.describe = null;
+    // Only the learner's code knows how many answers it needs.
+    const modeOf = () => ({ ...hiding(PLAIN, { threshold: true }), describe: this.describe });
+    this.playback = new Playback(card, { handlers, modeOf });
     this.app = this.playback.app;
-    this.app.hidesThreshold = true;
     this.caption = this.app.element("player-caption");
     this.box = this.app.element("stage");
     this.buttons = this.app.element("player-buttons");
@@ -113,11 +119,11 @@ export class RunPlayer {
     });
     this.box.classList.toggle("is-live", kind === "live");
     this.playback.speed = kind === "live" ? SPEED.live : SPEED.failure;
-    this.playback.show({ timeline }, { from_us: 0, to_us: this.end_us }, paused_us);
-    this.app.describe = (picture) => {
+    this.describe = (picture) => {
       const moment = moments[this.step];
       return moment ? describerOf(recording, timeline, moment)(picture) : picture;
     };
+    this.playback.show({ timeline }, { from_us: 0, to_us: this.end_us }, paused_us);
   }
 
   // Time

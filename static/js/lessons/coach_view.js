@@ -101,9 +101,8 @@ export class CoachView {
     this.help = this.helpView.help;
     this.controls = new StepControls(app, course);
     this.turns = new Turns(app, () => this.draw());
-    app.lessonControls = () => (leads() ? this.controls : null);
+    this.clock = new LessonClock(this);
     app.actions.supervise = (command, send) => this.enqueue(command, send);
-    app.lessonClock = new LessonClock(this);
     // The second click of a double click would do the next task.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
     // The first step has no use for them, and its first click shouldn't wait.
@@ -111,7 +110,6 @@ export class CoachView {
     loadMaps();
     course.onChange(loadMaps);
     course.onChange(() => this.draw());
-    course.onChange(() => app.wake());
   }
 
   /** @returns {CoachFacts} */
@@ -253,7 +251,7 @@ export class CoachView {
     if (type === "announce_undo") announce(t("lesson.undone"));
     if (type === "announce_script") announce(t("lesson.shown"));
     // On a phone, a node's card would cover the next task.
-    if (type === "close_card" && app.selection.is("node", command.node) && !app.introduced?.has("inspector"))
+    if (type === "close_card" && app.selection.is("node", command.node) && !app.mode.controls?.has("inspector"))
       byId("inspector-close", HTMLElement).click();
   }
 

@@ -1,8 +1,9 @@
 /**
- * What a lesson changes on the page around its text: which controls it has introduced, and what the picture shows. And
- * what the run changes in the text: completed tasks, and numbers.
+ * What a lesson changes on the page around its text: which controls are in sight, and what's selected. And what the run
+ * changes in the text: completed tasks, and numbers.
  *
  * @import { App, LessonStep, Part, View } from "../app.js"
+ * @import { Mode } from "../mode.js"
  * @import { Kind, Thing } from "../model/selection.js"
  * @import { Timeline } from "../model/timeline.js"
  * @import { Course } from "./course.js"
@@ -14,36 +15,22 @@ import { openRow } from "../lib/rows.js";
 import { joinSentences, listed, sampleText, t } from "../lib/words.js";
 import { colorOf, paletteOf } from "../model/values.js";
 import { isMet } from "./facts.js";
-import { hasReadBars, showFigures } from "./figures.js";
+import { showFigures } from "./figures.js";
+import { controlsOf, SETTING } from "./mode.js";
 
-const SETTING = "settings:";
-const SHORT_NAMES = new Map([["catch-up", `${SETTING}catch_up_on_restart`]]);
 /** Controls that a step's text tells the learner to look at. They're among the frame's details. */
 const DETAILS = new Set(["guarantees", "lab", "log", "operations", "verdict"]);
-/** The stage on which each cluster of a comparison is. */
-const SIDES = /** @type {const} */ ({ first: 0, comparison: 1 });
 /** A goal that needs this many of something, such as a workload's reads, shows its count. */
 const COUNTED_MIN = 10;
 /** @type {readonly Kind[]} */
 const KINDS = ["operation", "node", "client", "message", "link"];
 
-/**
- * Introduce the page's controls one by one. Each control stays for all later steps.
- *
- * `data-control` names an element's control, or several controls of which any one is enough. The element is visible
- * while it has `data-in` (lesson.css). Its own code may still hide it with `hidden`.
- */
+/** Keep the page's controls in step with the lesson, and expand those that the learner needs in this step. */
 export class Controls {
-  /**
-   * @param {App} app
-   * @param {Course} course
-   * @param {() => Set<string> | null} [limit] returns the controls that are allowed; null: all
-   */
-  constructor(app, course, limit = () => null) {
+  /** @param {App} app @param {Course} course */
+  constructor(app, course) {
     this.app = app;
     this.course = course;
-    this.limit = limit;
-    this.elements = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-control]")]);
     this.last_shown = "";
     course.onChange(() => this.show());
     this.show();
@@ -51,58 +38,34 @@ export class Controls {
 
   show() {
     const { app } = this;
-    const { steps, place, reached, step } = this.course;
-    const limit = this.limit();
-    const hasOpenGoal = step.is_goal && !this.course.isDone;
-    app.isAtGoal = step.is_goal;
-    app.hasOpenQuestion = hasOpenGoal || steps.slice(place).some(({ kind }) => kind === "predict");
-    const signature = `${place} ${reached} ${hasOpenGoal} ${limit ? [...limit].join() : ""}`;
+    const { place, reached, step, isDone } = this.course;
+    // The mode follows the course, and the course's other listeners rely on that.
+    app.wake();
+    const { controls } = app.mode;
+    const signature = `${place} ${reached} ${step.is_goal && !isDone} ${[...(controls ?? [])]}`;
     if (signature === this.last_shown) return;
     this.last_shown = signature;
-    const introduced = controlsOf(steps.slice(0, reached + 1), limit);
-    app.introduced = introduced;
-    app.suggestions = step.writes;
-    for (const element of this.elements) {
-      const names = (element.dataset.control ?? "").split(" ");
-      element.toggleAttribute(
-        "data-in",
-        names.some((name) => introduced.has(name)),
-      );
-    }
+    showControls(controls);
     // The lesson introduces a thing's actions first, and its details later.
-    byId("inspector", HTMLElement).toggleAttribute("data-brief", !introduced.has("inspector"));
-    // Expand what the learner needs in this step.
+    byId("inspector", HTMLElement).toggleAttribute("data-brief", !controls?.has("inspector"));
     const needed = controlsOf([step]);
     const { group } = app.boot.settings.find(({ name }) => needed.has(SETTING + name)) ?? {};
     const row = document.getElementById(`settings-${group}`);
     if (row) openRow(row);
-    limitPicture(app, step, document.querySelector(`#prose [data-step="${step.id}"]`));
+    app.redraw();
   }
 }
 
 /**
- * Leave out of the picture what a step isn't about, or what would give its answer away.
- * @param {App} app @param {LessonStep | undefined} step undefined: show everything
- * @param {Element | null} text the step's
+ * Show only these controls. `data-control` names an element's control, or several of which any one is enough. The
+ * element is visible while it has `data-in` (lesson.css). Its own code may still hide it with `hidden`.
+ * @param {Mode["controls"]} controls
  */
-export function limitPicture(app, step, text) {
-  app.hidesThreshold = step?.hides_threshold ?? false;
-  // Only the question after an impossible goal has no proof.
-  app.hidesRule = step !== undefined && (step.impossible.length > 0 || (step.kind === "predict" && !step.proof));
-  app.hidesEffect = step?.kind === "predict";
-  // The strip counts up to the moment on screen. A text that looks back, or has its own bars, counts other requests.
-  app.hidesStrip = step !== undefined && (step.tasks.length === 0 || (text !== null && hasReadBars(text)));
-  app.bystanders = step?.bystanders ?? [];
-  app.excerpt = step?.excerpt ?? [];
-  app.side = step?.cluster ? SIDES[step.cluster] : null;
-  app.redraw();
-}
-
-/** @param {LessonStep[]} steps @param {Set<string> | null} [limit] */
-function controlsOf(steps, limit = null) {
-  const names = steps.flatMap(({ controls }) => controls).map((name) => SHORT_NAMES.get(name) ?? name);
-  if (names.some((name) => name.startsWith(SETTING))) names.push("settings");
-  return new Set(names.filter((name) => limit?.has(name) ?? true));
+export function showControls(controls) {
+  for (const element of document.querySelectorAll("[data-control]")) {
+    const names = element.getAttribute("data-control")?.split(" ") ?? [];
+    element.toggleAttribute("data-in", controls === null || names.some((name) => controls.has(name)));
+  }
 }
 
 /**

@@ -15,6 +15,7 @@ import { Card } from "./card.js";
 import { Course } from "./course.js";
 import { PUZZLE_HASH } from "./ending.js";
 import { Controls, Results, StepView } from "./experiment.js";
+import { courseMode } from "./mode.js";
 import { Sizes } from "./sizes.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
@@ -36,10 +37,13 @@ const room = loadAttempt(course.slug, course.step.id)?.room ?? (continuesStory ?
 const waits = Boolean(boot.first_frame) && !room && course.place === 0;
 const where = { ...boot, room, waits, study: { slug: course.slug, step: course.step.id } };
 
-const app = openPage(boot, where, (_, { room }) => course.enter(room));
+/** It needs the app, which needs a mode before that. @type {Card | undefined} */
+let card;
+const modeOf = () => courseMode(boot.lesson, course, card?.coach);
+const app = openPage(boot, where, modeOf, (_, { room }) => course.enter(room));
 course.onChange(() => (where.study.step = course.step.id));
 new Controls(app, course);
 const usual = parts(app);
-const { coach } = new Card(app, course);
+card = new Card(app, course);
 startTerms(byId("prose", HTMLElement));
-app.start([...usual, new Results(app, course), coach, new StepView(app, course), new Sizes(course, boot.lesson)]);
+app.start([...usual, new Results(app, course), card.coach, new StepView(app, course), new Sizes(course, boot.lesson)]);

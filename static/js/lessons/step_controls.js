@@ -72,7 +72,7 @@ export class StepControls {
   /** Whether the step lets the learner use a kind of control. @param {string} control */
   offers(control) {
     const { app, course } = this;
-    return course.step.tasks.length > 0 && (course.step.is_goal || app.introduced?.has(control) === true);
+    return course.step.tasks.length > 0 && (course.step.is_goal || app.mode.controls?.has(control) === true);
   }
 
   /**
@@ -104,6 +104,11 @@ export class StepControls {
         isDisabled: !mayAct || (movesLeft[0]?.indexOf(command) ?? 0) > 0,
         run: () => void app.actions.send(command),
       }));
+  }
+
+  /** Whether the page points at each move. At a goal, the learner finds their own way. */
+  get isGuided() {
+    return !this.course.step.is_goal;
   }
 
   /** Whether the console shows its input. */

@@ -7,7 +7,7 @@
  * @import { ExchangeView, Gossip, Miss, Picture, Shown, Update } from "./picture_types.js"
  * @import { Flight, Timeline } from "./timeline.js"
  *
- * @typedef {Pick<Shown, "scene" | "timeline" | "prepared_us"> & Pick<Picture, "toValue">} Moment
+ * @typedef {Pick<Shown, "scene" | "timeline" | "mode"> & Pick<Picture, "toValue">} Moment
  */
 import { hasSiblings } from "../lib/protocols.js";
 import { endOf, exchangesIn, extraWrites, mayInclude, messageOf, noteBefore, readAt } from "./exchanges.js";
@@ -31,7 +31,8 @@ export const NO_GOSSIP = { hasStage: false, round: null, exchanges: [] };
 
 /** @param {Moment} moment @returns {Gossip} */
 export function gossipAt(moment) {
-  const { timeline, scene, prepared_us = 0 } = moment;
+  const { timeline, scene } = moment;
+  const { prepared_us } = moment.mode.story;
   const { rounds, byMessage } = exchangesIn(timeline);
   if (!byMessage.size) return NO_GOSSIP;
   const latest = rounds.findLast(({ at_us }) => at_us <= scene.at_us && at_us >= prepared_us);
@@ -94,7 +95,8 @@ export function lastCommandAt({ scene: { at_us, operations }, timeline }) {
 
 /** Return since when results are still news: after the last move, and for one period of a timer. @param {Moment} moment */
 function newsSince(moment) {
-  const { scene, timeline, prepared_us = 0 } = moment;
+  const { scene, timeline } = moment;
+  const { prepared_us } = moment.mode.story;
   const { at_us, cluster } = scene;
   // A picture is only made when something changes, so it must not depend on the time in between.
   const changed_us = timeline.momentBefore(at_us + 1) ?? at_us;
@@ -110,7 +112,8 @@ function lastActivity({ exchanges }, at_us) {
 }
 
 /** Return the rounds since the key was last written; []: the timeline may lack some. @param {Moment} moment */
-export function roundsSinceWrite({ scene: { operations, key, at_us }, timeline, prepared_us = 0 }) {
+export function roundsSinceWrite({ scene: { operations, key, at_us }, timeline, mode }) {
+  const { prepared_us } = mode.story;
   const [write = ""] = operations.find(([, state]) => state.key === key && !reads(state.type)) ?? [];
   const order = timeline.versions("operation", write)[0]?.order ?? 0;
   if (order < timeline.fromOrder && prepared_us < timeline.from_us) return [];

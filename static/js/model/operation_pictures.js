@@ -33,7 +33,7 @@ import { valuesOf } from "./values.js";
  * @param {Shown} shown @param {string} id @param {OperationState} state @param {Picture["toValue"]} toValue
  * @returns {Operation}
  */
-export function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesThreshold }, id, state, toValue) {
+export function describeOperation({ timeline, scene: { at_us, nodes, verdict }, mode }, id, state, toValue) {
   const request = requestOf(timeline, id, state, at_us);
   const cluster = timeline.at("cluster", "cluster", state.invoked_us) ?? timeline.at("cluster", "cluster", at_us);
   const isRead = reads(effectOf(state).type);
@@ -42,7 +42,7 @@ export function describeOperation({ timeline, scene: { at_us, nodes, verdict }, 
   const values = clientValues(state, toValue);
   const handled = state.outcome === "ok" ? values : coordinatorValues(context);
   // Marking acknowledgments as late would tell how many were needed.
-  const visibleRequest = hidesThreshold && !isRead ? { ...request, timely: Infinity, needed: Infinity } : request;
+  const visibleRequest = mode.hides.threshold && !isRead ? { ...request, timely: Infinity, needed: Infinity } : request;
   const replies = repliesOf({ ...context, request: visibleRequest }, handled[0] ?? null);
   const quorum = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
   const compared = timeline.at("read_report", id, at_us)?.writes ?? [];
@@ -68,7 +68,7 @@ export function describeOperation({ timeline, scene: { at_us, nodes, verdict }, 
     received: state.via ? replyToClient(context, values[0] ?? null) : replies,
     counted: quorum,
     have: answerCount(context, quorum),
-    needed: hidesThreshold || !isCounted(state, request, cluster) ? null : request.needed,
+    needed: mode.hides.threshold || !isCounted(state, request, cluster) ? null : request.needed,
     steps: request.steps,
     ballots: request.ballots,
     decision: request.outcome,

@@ -43,8 +43,7 @@ const cache = new WeakMap();
 
 /** Return the description of a moment. It's made only once, so this is cheap. @param {Shown} shown */
 export function pictureOf(shown) {
-  const { selection, hidesThreshold, hidesRule, hidesQuorums, hidesHolds, bystanders } = shown;
-  const inputs = [selection.thing, isRushing(shown), hidesThreshold, hidesRule, hidesQuorums, hidesHolds, bystanders];
+  const inputs = [shown.selection.thing, isRushing(shown), shown.mode];
   const cached = cache.get(shown.scene);
   if (cached?.inputs.every((input, i) => input === inputs[i])) return cached.picture;
   const picture = describeMoment(shown);
@@ -54,7 +53,7 @@ export function pictureOf(shown) {
 
 /** @param {Shown} shown @returns {Picture} */
 function describeMoment(shown) {
-  const { scene, timeline, selection, hidesThreshold = false } = shown;
+  const { scene, timeline, selection, mode } = shown;
   const { at_us, key, cluster } = scene;
   const selectedId = selection.thing?.kind === "operation" ? selection.thing.id : "";
   const selectedState = timeline.at("operation", selectedId, at_us);
@@ -120,8 +119,8 @@ function describeMoment(shown) {
     sides,
     anyNodesWillDo: anyNodesWillDo(shown) && !scene.links.some(({ cut, loss }) => cut || loss > 0),
     isRushing: isRushing(shown),
-    hidesThreshold,
-    hidesRule: hidesThreshold || shown.hidesRule === true,
+    hidesThreshold: mode.hides.threshold,
+    hidesRule: mode.hides.threshold || mode.hides.rule,
     toValue,
   };
 }
@@ -131,7 +130,8 @@ function describeMoment(shown) {
  * @param {Shown} shown @param {Operation | null} selected @param {OperationOf} operationOf @returns {ClientCard[]}
  */
 function clientCards(shown, selected, operationOf) {
-  const withPart = shown.scene.clients.filter(({ id, latest }) => latest || !shown.bystanders?.includes(id));
+  const { bystanders } = shown.mode.story;
+  const withPart = shown.scene.clients.filter(({ id, latest }) => latest || !bystanders.includes(id));
   return withPart.map(({ id, state, latest }) => {
     const operation = selected?.state.client === id ? selected : latest && operationOf(...latest);
     const earlier = operation && overlappingOperation(shown.scene, operation);
@@ -168,7 +168,8 @@ function focusOf(shown, selected, hidesOperations) {
   const { timeline, scene } = shown;
   // In traffic, gossip and faults don't take the stage from the requests.
   if (selected || scene.traffic) return { line: null, notes: [], isGossiping: false };
-  return focusAt(timeline, scene.at_us, { ...shown, hidesOperations });
+  const { hides, story } = shown.mode;
+  return focusAt(timeline, scene.at_us, { hidesHolds: hides.holds, hidesOperations, prepared_us: story.prepared_us });
 }
 
 /**
@@ -341,9 +342,9 @@ function staleReplyOf({ timeline, scene: { at_us } }, { id, outcome }, operation
 }
 
 /** Return true if quorums get areas. @param {Shown} shown @param {Operation | null} selected @param {PartitionSide[]} sides */
-function showsQuorums({ scene, selection, hidesQuorums, hidesThreshold }, selected, sides) {
+function showsQuorums({ scene, selection, mode }, selected, sides) {
   const isSelectedByUser = selected !== null && !selection.thing?.isOffered;
-  if (hidesQuorums || hidesThreshold) return isSelectedByUser;
+  if (mode.hides.quorums || mode.hides.threshold) return isSelectedByUser;
   if (selected) return true;
   // A cut is the point while it lasts, and a leader's quorum isn't, unless someone asks.
   return !sides.length && !protocolOf(scene.cluster).has_leader;
@@ -515,7 +516,7 @@ function anyNodesWillDo({ timeline, scene: { cluster, nodes, at_us } }) {
  * @param {Shown} shown @returns {PartitionSide[]}
  */
 function sidesOf(shown) {
-  const { scene, hidesThreshold } = shown;
+  const { scene, mode } = shown;
   const { nodes, clients, cluster } = scene;
   const cut = cutLinks(scene);
   const ids = leftToRight(nodes, [], cluster).map(({ id }) => id);
@@ -541,7 +542,7 @@ function sidesOf(shown) {
       nodes: group,
       clients: areClientsDivided ? clients.filter((_, i) => clientGroups[i] === group).map(({ id }) => id) : [],
       up,
-      canWrite: isSimpleSplit && anyNodesWillDo(shown) && !hidesThreshold ? up >= cluster.thresholds.write : null,
+      canWrite: isSimpleSplit && anyNodesWillDo(shown) && !mode.hides.threshold ? up >= cluster.thresholds.write : null,
     };
   });
 }

@@ -8,8 +8,34 @@
  * @import { TombstoneNews } from "./tombstones.js"
  * @import { Value } from "./values.js"
  *
+ * @typedef {object} Hidden what would give an answer away, or what no text has explained yet
+ * @property {boolean} threshold how many answers an operation needs, and what follows from it
+ * @property {boolean} rule that quorums overlap, or have to
+ * @property {boolean} quorums their areas, except for an operation that the user selects
+ * @property {boolean} effect what a change has done to a workload
+ * @property {boolean} holds that messages are held, if an activity only does so to put them in order
+ * @property {boolean} strip the chart of recent requests
+ * @property {boolean} guarantees their card
+ * @property {boolean} future what the slider and the diagram know about the time after the moment on screen
+ *
  * @typedef {readonly (string | [first: string, last: string])[]} ExcerptGoals the space-time diagram shows only what met
  *   these goals, and everything between the two of a pair; empty: the whole run
+ *
+ * @typedef {object} Story the part of the run that the page's text is about
+ * @property {0 | 1 | null} side the only cluster of a comparison to show; null: both
+ * @property {readonly string[]} bystanders the clients to leave out, as long as they do nothing
+ * @property {ExcerptGoals} excerpt
+ * @property {number} prepared_us what happened before this time has only set the scene, so it's no news
+ * @property {boolean | null} hasGossip whether the nodes are going to gossip; null: that's up to the user
+ *
+ * @typedef {object} PictureFields
+ * @property {Readonly<Hidden>} hides
+ * @property {Readonly<Story>} story
+ * @property {object | null} lesson the one that explains what's on screen, in its own order
+ * @property {((picture: Picture, shown: Shown) => Picture) | null} describe completes the picture with what only its
+ *   page knows
+ *
+ * @typedef {Readonly<PictureFields>} PictureMode the part of a page's mode that a picture depends on
  *
  * @typedef {object} Shown a moment on screen
  * @property {Scene} scene
@@ -17,15 +43,8 @@
  * @property {number} at_us
  * @property {boolean} isMoving
  * @property {Selection} selection
- * @property {boolean} [hidesThreshold] don't tell how many answers an operation needs, because a question asks that
- * @property {boolean} [hidesQuorums] only show those of an operation that the user selects, because no text has explained them yet
- * @property {boolean} [hidesRule] don't say that quorums overlap, or have to, because the learner is finding that out
- * @property {boolean} [hidesHolds] don't mention held messages, because an activity holds them only to order them
- * @property {readonly string[]} [bystanders] the clients to leave out, as long as they do nothing
- * @property {boolean} [hasGossip] whether the nodes are going to gossip; missing: that's up to the user
- * @property {number} [prepared_us] what happened before this time has only set the scene, so it's no news
+ * @property {PictureMode} mode
  * @property {Shown} [neighbor] the other cluster of a comparison, if both are on screen
- * @property {(picture: Picture, shown: Shown) => Picture} [describe] completes the picture with what only its page knows
  *
  * @typedef {object} Picture
  * @property {string} key the key whose values the nodes show

@@ -15,15 +15,15 @@ import { settingText, subjectName, subjectsOf } from "./changes.js";
 import { isRushing } from "./scene.js";
 
 /**
- * @param {Shown & { hidesEffect?: boolean, isLesson?: boolean }} shown @param {PhaseState} latest its latest phase
+ * @param {Shown} shown @param {PhaseState} latest its latest phase
  * @param {CaptionOptions} [setting] @returns {Caption}
  */
 export function situationCaption(shown, latest, setting) {
   const { key, traffic } = shown.scene;
   if (traffic && traffic.key !== key) return { ...otherKey(key, traffic.key), isSituation: true };
-  const phase = shown.hidesEffect ? { ...latest, effect: null } : latest;
+  const phase = shown.mode.hides.effect ? { ...latest, effect: null } : latest;
   const situation = { ...situationOf(shown.scene, phase, setting?.suggests), isSituation: true };
-  if (!shown.isLesson) return situation;
+  if (!shown.mode.lesson) return situation;
   // The detail says why, which is what a lesson has its learners find out.
   return { ...situation, detail: isRushing(shown) ? t("situation.start.workload.detail") : "" };
 }

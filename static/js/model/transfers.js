@@ -18,7 +18,8 @@ const EXCHANGED = ["gossip", "catch_up"];
  * @returns {TransferView[]}
  */
 export function transfersAt(moment, operation) {
-  const { timeline, scene, prepared_us = 0 } = moment;
+  const { timeline, scene } = moment;
+  const { prepared_us } = moment.mode.story;
   const moved_us = timeline.at("operation", operation ?? "", scene.at_us)?.invoked_us ?? lastCommandAt(moment);
   // A summary or a snapshot doesn't have a transfer next to its record.
   const after_us = Math.max(moved_us, prepared_us - 1, timeline.summarized_us);

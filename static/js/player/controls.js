@@ -28,7 +28,7 @@ export class EmbedControls {
     this.app = app;
     this.enabled = player.controls;
     this.box = byId("controls", HTMLElement);
-    app.actions = new Actions(app.connection, app.playhead);
+    app.actions = new Actions(app.connection, app.playhead, () => false);
     // A line across the stage is a command, too.
     app.actions.supervise = async (command) =>
       command.type === "partition" && !this.enabled.has("partition") ? null : player.act(command, replay);

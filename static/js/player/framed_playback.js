@@ -3,6 +3,7 @@
  *
  * @import { App } from "../app.js"
  * @import { Handlers } from "../draw/stage_types.js"
+ * @import { Mode } from "../mode.js"
  * @import { Timeline } from "../model/timeline.js"
  * @import { Travel } from "../rooms/time/time.js"
  */
@@ -20,9 +21,10 @@ export class FramedPlayback extends Playback {
    * @param {Handlers} [options.handlers] the stage's buttons and switches
    * @param {(timeline: Timeline) => number[]} [options.moves] returns the times of the slider's dots
    * @param {(app: App) => Travel} [options.travelOf] returns what the time control does
+   * @param {() => Mode} [options.modeOf]
    */
-  constructor(root, { handlers, moves, travelOf } = {}) {
-    super(root, { handlers });
+  constructor(root, { handlers, moves, travelOf, modeOf } = {}) {
+    super(root, { handlers, modeOf });
     const { app } = this;
     this.frame = new Frame(root);
     app.add(new PlaybackCaption(app, t("lesson.quiet")));

@@ -4,6 +4,7 @@
  *
  * @import { Boot, Part, View } from "../app.js"
  * @import { Handlers } from "../draw/stage_types.js"
+ * @import { Mode } from "../mode.js"
  * @import { Range } from "../model/playhead.js"
  * @import { Timeline } from "../model/timeline.js"
  *
@@ -16,7 +17,9 @@
  * @property {number} [within_ms] play faster if it would take longer
  * @property {() => void} [onEnd] called once the playhead has got there, even if the viewer has dragged it
  */
+
 import { App } from "../app.js";
+import { PLAIN } from "../mode.js";
 import { durationOf, faster, pacingOf } from "../model/pacing.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
@@ -33,8 +36,9 @@ export class Playback {
    * @param {object} [options]
    * @param {Handlers} [options.handlers] the stage's buttons and switches
    * @param {number | null} [options.speed] in virtual seconds per second; null: fit it to the messages in flight
+   * @param {() => Mode} [options.modeOf]
    */
-  constructor(root, { handlers = {}, speed = null } = {}) {
+  constructor(root, { handlers = {}, speed = null, modeOf = () => PLAIN } = {}) {
     this.speed = speed;
     this.playhead = new Playhead();
     this.app = new App({
@@ -44,6 +48,7 @@ export class Playback {
       selection: new Selection(),
       connection: null,
       actions: null,
+      modeOf,
     });
     /** What `play` was last asked for. @type {(Passage & { until_us: number }) | null} */
     this.passage = null;

@@ -14,9 +14,12 @@
  * @typedef {FinishedRun & Range & Pick<EmbeddedRun, "title" | "moves" | "copy" | "atEnd"> & { verdict?: Finding | null }} PlayedRun
  * @typedef {(moves: TimedCommand[], window?: RunWindow) => Promise<PlayedRun>} Replay
  */
+
 import { byId, setText, toast } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
+import { PLAIN } from "../mode.js";
+import { hiding } from "../model/picture_mode.js";
 import { PlaybackCaption } from "../rooms/analysis/caption.js";
 import { TimeControl, Travel } from "../rooms/time/time.js";
 import { notifyHost, onWatched } from "./host.js";
@@ -41,7 +44,8 @@ export class Player {
   constructor(embedded, options, remote, handlers) {
     const root = byId("embed");
     root.toggleAttribute("data-fitted", options.speed === null);
-    this.playback = new Playback(root, { handlers, speed: options.speed });
+    this.mode = PLAIN;
+    this.playback = new Playback(root, { handlers, speed: options.speed, modeOf: () => this.mode });
     const { app } = this.playback;
     this.app = app;
     this.original = embedded;
@@ -138,7 +142,7 @@ export class Player {
   adopt(embedded) {
     this.embedded = embedded;
     const range = { from_us: Math.max(this.from_us, embedded.from_us), to_us: this.to_us };
-    this.app.hidesFuture = this.waits || this.runsOn;
+    this.mode = hiding(PLAIN, { future: this.waits || this.runsOn });
     this.app.root.toggleAttribute("data-runs-on", this.runsOn);
     this.stops = stopsOf(embedded.timeline, range, embedded.verdict?.at_us);
     this.time.play.toggleAttribute("disabled", this.from_us === this.to_us);

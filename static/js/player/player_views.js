@@ -62,7 +62,7 @@ export class PlayerViews {
 
   /** @param {View} view */
   move(view) {
-    this.box.classList.toggle("hides-future", this.app.hidesFuture);
+    this.box.classList.toggle("hides-future", this.app.mode.hides.future);
     if (!this.box.hidden) this.diagram?.move(view);
   }
 }

@@ -13,9 +13,12 @@
  * @property {string} [nextLabel] what the forward button says instead of "Next"
  * @property {() => void} [finish] what it does in the last step
  */
+
 import { announce, spokenText } from "../lib/announcer.js";
 import { hasModifier, setLabel } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { PLAIN } from "../mode.js";
+import { withStory } from "../model/picture_mode.js";
 import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "./framed_playback.js";
 
@@ -26,7 +29,8 @@ export class StepPlayer {
   /** @param {HTMLElement} root the element with the class `frame` */
   constructor(root) {
     this.root = root;
-    this.playback = new FramedPlayback(root);
+    this.mode = PLAIN;
+    this.playback = new FramedPlayback(root, { modeOf: () => this.mode });
     this.frame = this.playback.frame;
     const { app } = this.playback;
     /** @type {Step[]} */
@@ -73,7 +77,7 @@ export class StepPlayer {
     const timeline = Timeline.of(changes, until_us);
     const from_us = place < this.place ? until_us : step.from_us;
     this.place = place;
-    this.playback.app.bystanders = idleClientsIn(changes);
+    this.mode = withStory(PLAIN, { bystanders: idleClientsIn(changes) });
     this.playback.show({ timeline }, { to_us: until_us }, from_us);
     this.playFrom(from_us);
     this.frame.showSteps({ place, count: this.steps.length, go: (chosen) => this.go(chosen) });

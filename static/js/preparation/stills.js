@@ -6,9 +6,12 @@
  * @import { Shown } from "../model/picture_types.js"
  * @import { Timeline } from "../model/timeline.js"
  */
+
 import { Stage } from "../draw/stage.js";
 import { endOf, thingOf } from "../lessons/experiment.js";
+import { planMode } from "../lessons/mode.js";
 import { createElement } from "../lib/dom.js";
+import { hiding, withStory } from "../model/picture_mode.js";
 import { FIRST_KEY, sceneAt } from "../model/scene.js";
 import { Selection } from "../model/selection.js";
 import { titlesOf } from "../rooms/analysis/comparison_titles.js";
@@ -20,13 +23,12 @@ import { judgeOf, Worksheet } from "../worksheets/worksheet.js";
  */
 export function clusterStills(lesson, step, { timeline, comparison }, still_us) {
   const at_us = subjectsEnd(step, timeline) ?? still_us;
+  const { bystanders, prepared_us, hides_threshold } = step;
+  const mode = withStory(hiding(planMode(lesson), { threshold: hides_threshold }), { bystanders, prepared_us });
   const shownIn = (/** @type {Timeline} */ cluster) => {
     const scene = sceneAt(cluster, at_us, FIRST_KEY);
     if (!scene) throw new Error("nothing to draw");
-    const { bystanders, prepared_us, hides_threshold: hidesThreshold } = step;
-    const { hides_quorums: hidesQuorums, has_gossip: hasGossip } = lesson;
-    const limits = { isLesson: true, bystanders, prepared_us, hidesThreshold, hidesQuorums, hasGossip };
-    return { ...limits, scene, timeline: cluster, at_us, isMoving: false, selection: new Selection() };
+    return { mode, scene, timeline: cluster, at_us, isMoving: false, selection: new Selection() };
   };
   const first = shownIn(timeline);
   if (!comparison) return [stillOf(first)];

@@ -38,8 +38,8 @@ export class Away {
   }
 
   check() {
-    const { boot, classroom, connection } = this.app;
-    const isExempt = isPresenting() || classroom || boot.lesson;
+    const { mode, classroom, connection } = this.app;
+    const isExempt = isPresenting() || classroom || mode.lesson;
     if (isExempt || !this.runsByItself || connection.isSuspended || !this.lastInput.isLongAgo) return;
     connection.suspend();
     this.dialog.showModal();

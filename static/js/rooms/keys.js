@@ -77,7 +77,7 @@ function keysOf(app) {
 }
 
 /** @param {App} app */
-const hasBranches = (app) => app.can("arrange") && app.introduced?.has("branches") !== false;
+const hasBranches = (app) => app.can("arrange") && app.mode.controls?.has("branches") !== false;
 
 /** @param {App} app @param {Travel} travel @param {ClientControls} clients */
 export function startKeys(app, travel, clients) {

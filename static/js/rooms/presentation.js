@@ -59,13 +59,13 @@ export class Presentation {
   }
 
   /** Name the settings, because the panel is usually hidden. @param {View} view */
-  draw({ scene: { cluster }, hidesThreshold }) {
+  draw({ scene: { cluster }, mode }) {
     // The first picture doesn't wait for them, and presenting doesn't need a connection later.
     if (this.app.joined) void this.load();
     const quorums = hasLevels(cluster)
       ? [`${cluster.write_level} + ${cluster.read_level}`]
       : sizesOf(cluster).map(([name, size]) => `${name} = ${size}`);
-    const parts = [textOr(`strategy.${cluster.strategy}`, cluster.strategy), ...(hidesThreshold ? [] : quorums)];
+    const parts = [textOr(`strategy.${cluster.strategy}`, cluster.strategy), ...(mode.hides.threshold ? [] : quorums)];
     // After a reload, the page doesn't know who has paused the room.
     const { isPaused, isLive, isMoving } = this.app.playhead;
     if (isPaused || (isLive && !isMoving)) parts.push(t("link.paused"));

@@ -99,7 +99,7 @@ export class Ring {
   /** This view has no clients, so a button writes the next unused key. A lesson has its own buttons. @param {View} view */
   writeButton({ scene }) {
     const { app } = this;
-    if (app.boot.lesson || !app.can("operate") || app.held !== null) return nothing;
+    if (app.mode.lesson || !app.can("operate") || app.mode.held !== null) return nothing;
     for (const key of keysIn(scene)) this.pendingKeys.delete(key);
     return html`<button class="button primary needs-connection ring-write" type="button" @click=${() => this.write(scene)}
       >${t("ring.write", { key: sampleText(this.nextWrite(scene).key) })}</button>`;
@@ -116,7 +116,7 @@ export class Ring {
   async write(scene) {
     const { app } = this;
     const { key, value } = this.nextWrite(scene);
-    const [command] = changeCommands(scene.cluster, app.own ?? scene.clients[0].id, key, value);
+    const [command] = changeCommands(scene.cluster, app.mode.own ?? scene.clients[0].id, key, value);
     app.showKey(key);
     this.pendingKeys.add(key);
     const answer = await app.actions.send(/** @type {RoomCommand} */ (command));

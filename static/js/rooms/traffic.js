@@ -88,7 +88,7 @@ export class TrafficControls {
 
     // A student only has the buttons of their own client.
     const isLow = this.lowWindow.matches || isPresenting();
-    const movesButtons = traffic !== null && isLow && app.own === null;
+    const movesButtons = traffic !== null && isLow && app.mode.own === null;
     if (movesButtons !== this.clients.areButtonsMoved) app.redraw();
     this.clients.areButtonsMoved = movesButtons;
     this.world.toggleAttribute("data-moved-buttons", movesButtons);

@@ -67,7 +67,7 @@ export class Views {
   /** @param {string} view */
   choose(view) {
     // A lesson's next step needs the buttons on the stage.
-    if (!this.app.introduced) this.chosen = view;
+    if (!this.app.mode.controls) this.chosen = view;
     this.show(view);
   }
 
@@ -141,7 +141,7 @@ export class Stages {
       onStroke: (groups) => {
         // No line of a console could heal it.
         if (app.view?.scene.session) return;
-        if (app.can("break") && app.held === null) void app.actions.send({ type: "partition", groups });
+        if (app.can("break") && app.mode.held === null) void app.actions.send({ type: "partition", groups });
       },
       onResize: () => app.redraw(),
       ...playerHandlers,
@@ -163,31 +163,31 @@ export class Stages {
     const takesCommands = () => !isOther || app.comparedBranch === null;
     const ownView = () => (isOther && app.view ? { ...app.view, ...app.view.other } : app.view);
     const hasSwitch = (/** @type {string} */ node) =>
-      app.lessonControls()?.hasSwitch(node) ??
-      (app.can("break") && app.held === null && app.introduced?.has("nodes") !== false);
+      app.mode.lesson?.controls?.hasSwitch(node) ??
+      (app.can("break") && app.mode.held === null && app.mode.controls?.has("nodes") !== false);
     const canCut = (/** @type {string[]} */ nodes) =>
       takesCommands() &&
       Number(app.view?.scene.cluster.datacenters.length) > 1 &&
-      (app.lessonControls()?.hasCutter(nodes) ?? (app.can("break") && app.held === null));
+      (app.mode.lesson?.controls?.hasCutter(nodes) ?? (app.can("break") && app.mode.held === null));
     // If the leader is down, and no election will replace it, that's the obvious next move.
     const canPromote = (/** @type {string} */ node) => {
       const scene = (isOther ? app.view?.other : app.view)?.scene;
       const isStuck = scene && !scene.cluster.failover_us && leaderOf(scene)?.state.status === "down";
       const isUp = scene?.nodes.some(({ id, state }) => id === node && state.status === "up" && !leads(state));
-      return isStuck && isUp && !app.view?.other && !app.introduced && app.can("break");
+      return isStuck && isUp && !app.view?.other && !app.mode.controls && app.can("break");
     };
     return new Stage(box, {
       ...this.handlers,
-      onSelect: (kind, id) => app.selection.select(kind, id, isOther || app.side === 1),
+      onSelect: (kind, id) => app.selection.select(kind, id, isOther || app.mode.story.side === 1),
       promoterOf: (node) => (canPromote(node) ? () => void app.actions.send({ type: "promote", node }) : null),
-      inspectsNodes: () => !app.lessonControls(),
-      onWhy: (id) => app.revisit(id, isOther || app.side === 1),
+      inspectsNodes: () => !app.mode.lesson?.controls,
+      onWhy: (id) => app.revisit(id, isOther || app.mode.story.side === 1),
       actionsOf: (client) => {
         if (!takesCommands() || clients.areButtonsMoved) return [];
-        return app.lessonControls()?.actionsOf(client) ?? clients.actionsOf(client, ownView());
+        return app.mode.lesson?.controls?.actionsOf(client) ?? clients.actionsOf(client, ownView());
       },
       nodeButtonsOf: (client) => (takesCommands() ? clients.nodeButtonsOf(client, ownView()) : null),
-      editedKey: () => (app.boot.lesson ? "" : app.key),
+      editedKey: () => (app.mode.lesson ? "" : app.key),
       switchOf: (node) => (takesCommands() && hasSwitch(node) ? () => togglePower(app, node) : null),
       cutterOf: (name, nodes) => (canCut(nodes) ? () => void toggleCut(app, name) : null),
     });

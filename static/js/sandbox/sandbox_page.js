@@ -1,10 +1,17 @@
-/** The sandbox page. */
+/**
+ * The sandbox page.
+ *
+ * @import { App } from "../app.js"
+ * @import { Joined } from "../wire.js"
+ */
+
 import { readBoot } from "../lib/boot.js";
 import { date_ms } from "../lib/date.js";
 import { hasModifier } from "../lib/dom.js";
 import { isBusy, shortcutKey } from "../lib/keyboard.js";
 import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
 import { currentPath, urlOf } from "../lib/urls.js";
+import { SANDBOX } from "../mode.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
 import { Scenarios } from "../rooms/settings/scenarios.js";
@@ -21,7 +28,10 @@ const startsRunning = !boot.room && !["0", "false"].includes(query.get("running"
 
 const waits = Boolean(boot.first_frame) && !boot.room && !boot.run && !strategy && !startsRunning;
 
-const app = openPage(boot, { ...boot, waits }, ({ joined }, { room, title }) => {
+const app = openPage(boot, { ...boot, waits }, () => SANDBOX, showRoom);
+
+/** Start a room as the link asks, and put it in the address. @param {App} app @param {Joined} joined */
+function showRoom({ joined }, { room, title }) {
   if (joined === null && strategy) void app.actions.configure({ strategy });
   if (joined === null && startsRunning) void letItRun();
   // A room from a link is paused, unless the link is to a cluster in which nothing has happened yet.
@@ -31,7 +41,7 @@ const app = openPage(boot, { ...boot, waits }, ({ joined }, { room, title }) => 
   if (joined === null) history.replaceState(null, "", urlOf(path));
   // After back or forward, the address is already right.
   else if (currentPath() !== path) history.pushState(null, "", urlOf(path));
-});
+}
 
 async function letItRun() {
   const { error } = await app.connection.command({ type: "traffic", pace: "steady" });

@@ -2,8 +2,10 @@
  * In random rounds of gossip, every arrow, label, and caption agrees with the run, and scrubbing to a moment gives the
  * same picture as playing to it. GOSSIP_SEEDS has the first seed, and how many runs of five rounds to check.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { PLAIN } from "../../../static/js/mode.js";
 import { captionText } from "../../../static/js/model/caption.js";
 import { exchangesIn } from "../../../static/js/model/exchanges.js";
 import { sceneAt } from "../../../static/js/model/scene.js";
@@ -31,7 +33,14 @@ const SAMPLES_AFTER_JOINING = 3;
 const counts = {};
 
 function viewOf(timeline, at_us) {
-  return { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, selection: new Selection(), isMoving: false };
+  return {
+    scene: sceneAt(timeline, at_us, "x"),
+    timeline,
+    at_us,
+    selection: new Selection(),
+    isMoving: false,
+    mode: PLAIN,
+  };
 }
 
 class Screen {

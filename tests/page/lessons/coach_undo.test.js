@@ -18,7 +18,7 @@ async function openAt(slug, step) {
 }
 
 /** @param {Page} page */
-const coachOf = (page) => page.app.lessonClock.coach;
+const coachOf = (page) => page.app.mode.lesson.clock.coach;
 
 /** Wait until the coach has its room, with its history, and the answers to all moves. @param {Page} page */
 async function settled(page) {

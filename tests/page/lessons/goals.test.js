@@ -8,7 +8,7 @@ import { inMenu, openPage, until } from "../../support/page/page.js";
 const PEAR = { type: "write", client: "A", key: "x", value: "pear" };
 const READ = { type: "read", client: "B", key: "x" };
 const crash = (/** @type {string} */ node) => ({ type: "crash", node });
-const coachOf = (/** @type {Page} */ page) => page.app.lessonClock.coach;
+const coachOf = (/** @type {Page} */ page) => page.app.mode.lesson.clock.coach;
 
 /** Open a lesson at a step, with a fast clock, and wait for its maps. @param {string} step */
 async function openAt(step, slug = "read-by-majority") {

@@ -1,9 +1,11 @@
 /** What the caption says. That it agrees with the stage at every moment is in ../rooms/caption_property.test.js. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { captionOfBoth, captionText } from "../../../static/js/model/caption.js";
 import { caption } from "../../../static/js/model/caption_parts.js";
 import { lineText } from "../../../static/js/model/descriptions.js";
+import { hiding } from "../../../static/js/model/picture_mode.js";
 import { showIncident, showRun } from "../../support/page/screen.js";
 
 const write = (value, more = {}) => ({ type: "write", client: "A", key: "x", value, ...more });
@@ -111,7 +113,7 @@ test("a write says who is down, and a node that restarts says what it missed", a
   says(31, "Every node is back", /^n1 and n5 are still behind\.$/);
 
   // While a question is open, nothing gives its answer away.
-  screen.view.hidesThreshold = true;
+  screen.view.mode = hiding(screen.shown.mode, { threshold: true });
   says(1, "n5 is down", /4 nodes are up\.$/);
   says(2, "Ada sends apple v1 to all 5 nodes", /^n5 is down\. Ada’s write is in progress\.$/);
   says(10, "n5 is back, but it missed apple v1", /^$/);

@@ -2,8 +2,10 @@
  * In a learner's random runs, the caption and "Why?" agree with the second judge about every read.
  * READ_SEEDS has the first seed, and how many runs to check.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { PLAIN } from "../../../static/js/mode.js";
 import { captionText } from "../../../static/js/model/caption.js";
 import { staleText } from "../../../static/js/model/descriptions.js";
 import { pairs } from "../../../static/js/model/quorums.js";
@@ -32,7 +34,7 @@ function textsAbout(timeline, id) {
   const at_us = timeline.until_us;
   const selection = new Selection();
   selection.select("operation", id);
-  const view = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, selection, other: null };
+  const view = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, selection, other: null, mode: PLAIN };
   const state = timeline.at("operation", id, at_us);
   const candidates = pairs(timeline, id, state, at_us);
   const [why = "", ...comparisons] = (candidates.length ? candidates : [undefined]).map((pair) =>

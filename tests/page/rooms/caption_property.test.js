@@ -3,11 +3,13 @@
  * CAPTION_SEEDS has the first seed, and how many runs to check.
  * TEST_CAPTIONS can name a file that gets the translated captions.
  */
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { appendFileSync } from "node:fs";
 import { test } from "node:test";
 import { useWords } from "../../../static/js/lib/words.js";
+import { PLAIN } from "../../../static/js/mode.js";
 import { captionText } from "../../../static/js/model/caption.js";
 import { sceneAt } from "../../../static/js/model/scene.js";
 import { Selection } from "../../../static/js/model/selection.js";
@@ -49,7 +51,14 @@ test("in each translation, the captions have no word that isn't from its catalog
       const timeline = new Timeline();
       timeline.append(changes);
       for (const at_us of new Set(timeline.moments)) {
-        const view = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, selection: new Selection(), other: null };
+        const view = {
+          scene: sceneAt(timeline, at_us, "x"),
+          timeline,
+          at_us,
+          selection: new Selection(),
+          other: null,
+          mode: PLAIN,
+        };
         captions[code].add(captionText(captionIn(view)));
       }
     }

@@ -178,7 +178,7 @@ class Learner:
         self.arrive_after(room)
         expect(self.section.locator(".feedback:visible")).to_have_count(1)
         self._run()
-        coach = "quorumscope.lessonClock.coach"
+        coach = "quorumscope.mode.lesson.clock.coach"
         while self.page.evaluate(f"{coach}.advice.type") != "closest":
             self.page.evaluate(f"{coach}.followAdvice()")
             self.finish_move()
@@ -377,7 +377,7 @@ class Learner:
             expect(self.section.locator(".won").first).to_be_visible()
             return
         if self.step.impossible:
-            self.page.wait_for_function("() => quorumscope.lessonClock.coach.advice.type === 'closest'")
+            self.page.wait_for_function("() => quorumscope.mode.lesson.clock.coach.advice.type === 'closest'")
             return
         if self.step.is_goal:
             expect(self.section.locator(".goal:not(.met)")).to_have_count(0)

@@ -90,7 +90,8 @@ def gone_from(page: Page, address: str) -> None:
 def drawn(page: Page) -> None:
     """Wait until the page has drawn everything. Hidden tabs may be drawn later."""
     # Redrawing may not have started yet.
-    page.wait_for_function("window.quorumscope?.due.size === 0 && quorumscope.drawn.changes >= 0")
+    has_view = "quorumscope.drawn.changes >= 0 && quorumscope.view.mode === quorumscope.mode"
+    page.wait_for_function(f"window.quorumscope?.due.size === 0 && {has_view}")
 
 
 def arrived(page: Page) -> None:

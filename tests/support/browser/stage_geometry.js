@@ -8,12 +8,12 @@ async function stageFor(changes) {
   );
   // The page runs from a bundle, so these modules are separate copies, which don't know the protocols yet.
   useProtocols(JSON.parse(document.getElementById("boot").text).protocols);
-  const app = window.quorumscope;
-  const { first: stage } = app.parts.find((part) => part.first);
+  const { parts, selection, mode } = window.quorumscope;
+  const { first: stage } = parts.find((part) => part.first);
   const timeline = new Timeline();
   timeline.append(changes);
   const drawAt = (at_us) => {
-    const shown = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, isMoving: false, selection: app.selection };
+    const shown = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, isMoving: false, selection, mode };
     stage.draw(shown);
     stage.move(shown);
     for (const animation of document.getAnimations()) animation.finish();

@@ -36,21 +36,22 @@ _SET_UP = """async ([words, protocols]) => {
 }"""
 
 _DRAW = """async (still) => {
-  const { changes, at_us, key, shown, operation } = JSON.parse(still);
-  const names = ["draw/stage", "model/timeline", "model/scene", "model/selection"];
+  const { changes, at_us, key, hides, prepared_us, operation } = JSON.parse(still);
+  const names = ["draw/stage", "model/timeline", "model/scene", "model/selection", "model/picture_mode"];
   const modules = await Promise.all(names.map((name) => import(`/js/${name}.js`)));
-  const { Stage, Timeline, sceneAt, Selection } = Object.assign({}, ...modules);
+  const { Stage, Timeline, sceneAt, Selection, WHOLE_PICTURE, hiding, withStory } = Object.assign({}, ...modules);
   const [timeline, box] = [new Timeline(), document.createElement("div")];
   timeline.append(changes);
   Object.assign(box, { className: "stage", style: "position: fixed; inset: 0; height: auto" });
   const stages = document.querySelector(".stages");
   stages.replaceChildren(box);
   // As before a lesson's prediction, this hides which messages are lost.
-  stages.classList.toggle("paused", Boolean(shown.hidesThreshold));
+  stages.classList.toggle("paused", Boolean(hides.threshold));
   const scene = sceneAt(timeline, at_us, key);
   const selection = new Selection();
   if (operation) selection.change({ kind: "operation", id: operation, isOffered: true });
-  new Stage(box, null).move({ scene, timeline, at_us, isMoving: false, selection, ...shown });
+  const mode = withStory(hiding(WHOLE_PICTURE, hides), { prepared_us });
+  new Stage(box, null).move({ scene, timeline, at_us, isMoving: false, selection, mode });
 }"""
 
 
@@ -60,16 +61,18 @@ class Still(msgspec.Struct, frozen=True):
     Attributes:
         size: In pixels of the picture.
         key: The key whose values the nodes show.
-        shown: More fields of ``Shown`` in static/js/model/picture_types.js, such as ``hidesQuorums``.
+        hides: Fields of ``Hidden`` in static/js/model/picture_types.js, such as ``quorums``.
         operation: The one to mark. By default, that's what the latest note is about.
+        prepared_us: What happened before this time has only set the scene.
     """
 
     changes: Sequence[Change]
     at_us: Us
     size: tuple[int, int] = (1200, 630)
     key: str = "x"
-    shown: Mapping[str, bool | int] = {}
+    hides: Mapping[str, bool] = {}
     operation: str = ""
+    prepared_us: Us = 0
 
     def encoded(self) -> bytes:
         """Return it as JSON. What happens after the moment doesn't count."""

@@ -1,5 +1,8 @@
 /** Draw each moment of a run, and check that the stage shows everything that the caption says. */
+
 import { sent } from "../../../static/js/draw/spacetime/causality.js";
+import { PLAIN } from "../../../static/js/mode.js";
+import { hiding } from "../../../static/js/model/picture_mode.js";
 import { sceneAt } from "../../../static/js/model/scene.js";
 import { Selection } from "../../../static/js/model/selection.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
@@ -60,12 +63,12 @@ function* momentsOf({ mode, changes, actions }) {
   // Leave room for every text, because the stage shortens those that don't fit.
   stage.size = { width: 1800, height: 800 };
   const selection = new Selection();
+  const pageMode = hiding(PLAIN, { threshold: mode === "hides_threshold" });
   for (const [moment, at_us] of [...new Set(timeline.moments)].entries()) {
     const scene = sceneAt(timeline, at_us, "x");
-    const hidesThreshold = mode === "hides_threshold";
     const older = mode === "selects_older" && at_us < (actions[0]?.from_us ?? Infinity) && scene.operations[1];
     selection.thing = older ? { kind: "operation", id: older[0] } : null;
-    const view = { hidesThreshold, scene, timeline, at_us, selection, isMoving: false, other: null };
+    const view = { mode: pageMode, scene, timeline, at_us, selection, isMoving: false, other: null };
     drawCaption(caption, captionIn(view));
     if (!isWorthDrawing(caption, moment)) {
       yield { at_us, caption, stage: null };
@@ -123,7 +126,13 @@ export function refusalProblems({ changes }) {
 
   const problems = [];
   const stage = new Stage(document.createElement("div"), null);
-  const shownAt = (at_us) => ({ scene: sceneAt(timeline, at_us, "x"), timeline, at_us, selection: new Selection() });
+  const shownAt = (at_us) => ({
+    scene: sceneAt(timeline, at_us, "x"),
+    timeline,
+    at_us,
+    selection: new Selection(),
+    mode: PLAIN,
+  });
   for (const flight of fromDown.slice(0, REFUSALS_PER_RUN)) {
     const { id, from_us, until_us } = flight;
     const { source, target } = sent(flight);

@@ -156,8 +156,8 @@ export class Page extends Elements {
 
   /** Whether all parts of the page show the room's current state. */
   get isDrawn() {
-    const { drawn, due, run } = this.app;
-    return drawn.timeline === run.timeline && drawn.changes >= 0 && due.size === 0;
+    const { drawn, due, run, view, mode } = this.app;
+    return drawn.timeline === run.timeline && drawn.changes >= 0 && view.mode === mode && due.size === 0;
   }
 
   /** @param {(page: Page) => unknown} isReady */

@@ -2,7 +2,10 @@
  * The ways in which pages show a run. A test names one in words, such as "2.5 ms, phone, lesson, node n2": a moment,
  * a size, a kind of page, and any of the extras below.
  */
+
 import assert from "node:assert/strict";
+import { PLAIN } from "../../../static/js/mode.js";
+import { hiding, withStory } from "../../../static/js/model/picture_mode.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 import { joinedAt } from "./runs.js";
 import { Screen, sandboxHandlers, viewOf } from "./screen.js";
@@ -28,7 +31,7 @@ const levelActions = () => [
   { name: "read", label: "Read", level: "ONE", run: noop },
 ];
 
-/** The handlers and the options of each kind of page's stage, and what it adds to a view. */
+/** The handlers and the options of each kind of page's stage, and its story. */
 export const PAGES = {
   sandbox: { handlers: sandboxHandlers() },
   levels: { handlers: { ...sandboxHandlers(), actionsOf: levelActions, promoterOf: (id) => id === "n2" && noop } },
@@ -38,9 +41,9 @@ export const PAGES = {
       switchOf: (node) => (node === "n1" ? null : noop),
       toolOf: (node) => (node === "n3" ? { label: "Repair", description: "Repair n3", run: noop } : null),
     },
-    view: { hasGossip: false, bystanders: ["B"] },
+    story: { hasGossip: false, bystanders: ["B"] },
   },
-  player: { handlers: {}, view: { hasGossip: true } },
+  player: { handlers: {}, story: { hasGossip: true } },
   picture: { handlers: null, options: { isPicture: true } },
   thumbnail: { handlers: {}, options: { isSmall: true } },
 };
@@ -58,13 +61,13 @@ const withOwnWords = (picture) => ({
   contentsOf: (id) => ({ value: null, text: `a text of ${id} that is too long for a label` }),
 });
 
-/** What else a page can add to a view. */
+/** What else a page can do to a view. */
 export const EXTRAS = {
-  moving: { isMoving: true },
-  "hides threshold": { hidesThreshold: true },
-  "hides quorums": { hidesQuorums: true },
-  "hides rule": { hidesRule: true, hidesHolds: true },
-  "own words": { describe: withOwnWords },
+  moving: () => ({ isMoving: true }),
+  "hides threshold": (mode) => ({ mode: hiding(mode, { threshold: true }) }),
+  "hides quorums": (mode) => ({ mode: hiding(mode, { quorums: true }) }),
+  "hides rule": (mode) => ({ mode: hiding(mode, { rule: true, holds: true }) }),
+  "own words": (mode) => ({ mode: { ...mode, describe: withOwnWords } }),
 };
 
 /** Shows one run in many ways. As in a real page, a stage stays, and only redraws what has changed. */
@@ -81,9 +84,10 @@ export class Viewer {
   /** Draw a view, and return its screen. @param {string} description */
   show(description) {
     const [moment, size, page, ...extras] = description.split(", ");
-    const { handlers, options, view } = PAGES[page];
+    const { handlers, options, story } = PAGES[page];
+    const view = { mode: withStory(PLAIN, story) };
     this.screens[page] ??= new Screen(this.timeline, handlers, options);
-    const screen = Object.assign(this.screens[page], { timeline: this.timeline, key: "x", view: { ...view } });
+    const screen = Object.assign(this.screens[page], { timeline: this.timeline, key: "x", view });
     screen.at_us = Math.round(parseFloat(moment) * 1000);
     screen.wording = { suggests: page === "sandbox" };
     screen.selection.clear();
@@ -97,7 +101,7 @@ export class Viewer {
   add(extra, screen) {
     // For example, "operation op2, with op1" compares two operations, and "offered" means that the page has selected it.
     const [kind, id] = extra.split(" ");
-    if (extra in EXTRAS) Object.assign(screen.view, EXTRAS[extra]);
+    if (extra in EXTRAS) Object.assign(screen.view, EXTRAS[extra](screen.view.mode));
     else if (extra === "reduced motion") screen.stage.reducedMotion = { matches: true };
     else if (extra === "just joined") screen.timeline = joinedAt(this.changes, screen.at_us);
     else if (extra === "compared") this.compare(screen);

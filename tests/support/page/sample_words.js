@@ -1,4 +1,5 @@
 /** Everything that the model can say about a run, by topic. */
+
 import { captionOf, captionText } from "../../../static/js/model/caption.js";
 import { clusterText } from "../../../static/js/model/cluster_text.js";
 import { redirectorsOf } from "../../../static/js/model/coordinators.js";
@@ -10,6 +11,7 @@ import * as details from "../../../static/js/model/operation_descriptions.js";
 import { describeOperation } from "../../../static/js/model/operation_pictures.js";
 import { holds } from "../../../static/js/model/operations.js";
 import { pictureOf } from "../../../static/js/model/picture.js";
+import { hiding } from "../../../static/js/model/picture_mode.js";
 import { quorumsTitle } from "../../../static/js/model/quorum_titles.js";
 import { isCounted, pairs, requestOf, winnerOf } from "../../../static/js/model/quorums.js";
 import { isRefusal } from "../../../static/js/model/scene.js";
@@ -51,7 +53,8 @@ export function wordsOf(timeline) {
       if (!isRefusal(message)) say("messages", id, at_us, id, aboutMessage(timeline, id, message, picture));
     for (const entry of view.scene.operations.slice(0, 2))
       say("operations", entry[0], at_us, aboutOperation(view, picture, ...entry));
-    say("questions", "", at_us, captionText(captionOf(pictureOf({ ...view, hidesThreshold: true, hidesHolds: true }))));
+    const mode = hiding(view.mode, { threshold: true, holds: true });
+    say("questions", "", at_us, captionText(captionOf(pictureOf({ ...view, mode }))));
   }
 
   const end = viewOf(timeline, timeline.until_us);

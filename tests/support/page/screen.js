@@ -3,7 +3,9 @@
  *
  * @import { Handlers } from "../../../static/js/draw/stage_types.js"
  */
+
 import assert from "node:assert/strict";
+import { PLAIN } from "../../../static/js/mode.js";
 import { sceneAt } from "../../../static/js/model/scene.js";
 import { Selection } from "../../../static/js/model/selection.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
@@ -23,7 +25,7 @@ const FADE_US = 1500;
 /** Return a moment of a run, as the app gives it to its parts. @param {Timeline} timeline @param {number} at_us */
 export function viewOf(timeline, at_us, key = "x") {
   const scene = sceneAt(timeline, at_us, key);
-  return { timeline, at_us, scene, selection: new Selection(), isMoving: false, other: null };
+  return { timeline, at_us, scene, selection: new Selection(), isMoving: false, other: null, mode: PLAIN };
 }
 
 /**
@@ -69,7 +71,7 @@ export class Screen extends Elements {
     this.timeline = timeline;
     this.selection = new Selection();
     this.at_us = timeline.from_us;
-    /** What the page adds to each view, such as `hidesThreshold`. */
+    /** What the page adds to each view, such as its `mode`. */
     this.view = {};
     /** The options of the caption. */
     this.wording = { suggests: true };

@@ -18,12 +18,12 @@ export function checkStage({ stage, at_us, shown }, changes) {
 
   checkBoxes(boxes, width, height);
   // A lesson may cover the values.
-  if (!shown.describe) checkNodes([...stage.layers.get("nodes").children], world, shown.scene.key);
+  if (!shown.mode.describe) checkNodes([...stage.layers.get("nodes").children], world, shown.scene.key);
   for (const [i, area] of [...stage.layers.get("quorums").children].filter(isArea).entries()) {
     const named = area.getAttribute("data-nodes").split(" ").filter(Boolean);
     checkOutline(area, named, boxes, existing(world.node));
     // While a question asks how many answers are needed, the late ones count, too.
-    if (!shown.hidesThreshold) checkQuorum(named, drawing.picture.areas[i].operation.id, world);
+    if (!shown.mode.hides.threshold) checkQuorum(named, drawing.picture.areas[i].operation.id, world);
   }
   checkTransfers(stage.layers.get("gossip"), world);
   checkArrowheads(stage.layers);

@@ -3,8 +3,10 @@
  *
  * It draws the real stage, caption, and guarantees card at each moment, and reads their DOM.
  */
+
 import { createInterface } from "node:readline";
 import { setImmediate } from "node:timers/promises";
+import { PLAIN } from "../../../static/js/mode.js";
 import { captionText } from "../../../static/js/model/caption.js";
 import { contentsOf } from "../../../static/js/model/message_contents.js";
 import { pictureOf } from "../../../static/js/model/picture.js";
@@ -29,7 +31,7 @@ const textOf = (element) => element.textContent.replace(/\s+/g, " ").trim();
 
 function viewOf(timeline, at_us, key) {
   const scene = sceneAt(timeline, at_us, key);
-  return { scene, timeline, at_us, selection: new Selection(), isMoving: false, other: null };
+  return { scene, timeline, at_us, selection: new Selection(), isMoving: false, other: null, mode: PLAIN };
 }
 
 function drawn(stage, view) {
@@ -68,7 +70,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   const stage = new Stage(document.createElement("div"), null);
   stage.size = SIZE;
   document.body.innerHTML = '<div id="guarantees"></div><div id="quorum-sum"></div>';
-  const card = new GuaranteesCard({}, []);
+  const card = new GuaranteesCard({ mode: PLAIN }, []);
 
   const shown = moments.map(({ at_us, keys, table }) => ({
     stages: keys.map((key) => drawn(stage, viewOf(timeline, at_us, key))),

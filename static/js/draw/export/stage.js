@@ -6,7 +6,9 @@
  * @import { Timeline } from "../../model/timeline.js"
  * @import { SvgImage } from "./pictures.js"
  */
+
 import { loadStyles } from "../../lib/styles.js";
+import { WHOLE_PICTURE, withStory } from "../../model/picture_mode.js";
 import { hasBars, sceneAt, stillBefore } from "../../model/scene.js";
 import { captionOfSide, loadSituations } from "../../model/side_caption.js";
 import { stripAt } from "../../model/strip.js";
@@ -57,7 +59,7 @@ export class OffscreenStage {
     if (!scene) throw new Error("nothing to draw");
     // Without its buttons, the card of a client that has done nothing would be an empty bar.
     const bystanders = scene.clients.map(({ id }) => id).filter((id) => !this.laterClients.includes(id));
-    return { scene, timeline, at_us, isMoving, selection, bystanders };
+    return { scene, timeline, at_us, isMoving, selection, mode: withStory(WHOLE_PICTURE, { bystanders }) };
   }
 
   /** @param {number} at_us @param {boolean} isMoving @returns {SvgImage} */

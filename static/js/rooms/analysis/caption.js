@@ -21,11 +21,11 @@ import { sideNames } from "./comparison_titles.js";
  * @param {View} view @param {CaptionOptions} [setting] @returns {Caption}
  */
 export function captionIn(view, setting) {
-  if (view.question) {
+  if (view.mode.question) {
     const picture = pictureOf(view);
     // Earlier events don't help with the question, and only the last one would fit.
     const detail = picture.operation?.outcome === "pending" ? withPeriod(headlineText(captionOf(picture))) : "";
-    return { headline: [view.question], detail, staleRead: null };
+    return { headline: [view.mode.question], detail, staleRead: null };
   }
   const shown = view.side ? { ...view, ...view.other } : view;
   const first = captionOfSide(shown, setting);

@@ -38,7 +38,7 @@ export class Narration {
   /** @param {View} view */
   draw(view) {
     if (hasNoRoom()) return;
-    const isSandbox = !this.app.boot.lesson && !view.scene.session;
+    const isSandbox = !this.app.mode.lesson && !view.scene.session;
     const suggests = isSandbox && this.app.can("operate") && this.app.can("break");
     const caption = captionIn(view, { start: this.start, suggests });
     drawCaption(this.caption, caption);
@@ -49,7 +49,7 @@ export class Narration {
   get lines() {
     return {
       draw: ({ timeline, at_us }) => {
-        if (isFolded(this.list) || this.app.introduced?.has("log") === false) return;
+        if (isFolded(this.list) || this.app.mode.controls?.has("log") === false) return;
         const notes = timeline.notesBy(at_us, SHOWN);
         const isSame = notes.length === this.shown.length && notes.every((line, i) => line === this.shown[i]);
         if (!isSame) this.drawLines(notes);

@@ -37,8 +37,8 @@ export class Sessions {
   /** @param {View} view */
   draw({ scene: { cluster, clients }, timeline, at_us, other }) {
     const { app, box, history } = this;
-    // Outside a lesson, `introduced` only says what a student may look at.
-    const isTopic = cluster.session !== "none" || (app.boot.lesson && app.introduced?.has("sessions"));
+    // Outside a lesson, the mode's controls only say what a student may look at.
+    const isTopic = cluster.session !== "none" || (app.mode.lesson && app.mode.controls?.has("sessions"));
     const isAtStage = Boolean(isTopic) && clients.length <= AT_STAGE_MAX && !other;
     if (isAtStage && box.parentElement === history) this.placeAtStage();
     else if (!isAtStage && box.parentElement !== history) history.querySelector("summary")?.after(box);
@@ -52,7 +52,7 @@ export class Sessions {
     };
     const row = (/** @type {{ id: string }} */ { id }) =>
       html`<div data-client=${id}><dt>${clientName(id)}</dt>${GUARANTEES.map((name) => mark(id, name))}</div>`;
-    const takesPart = (/** @type {{ id: string }} */ { id }) => !app.bystanders.includes(id);
+    const takesPart = (/** @type {{ id: string }} */ { id }) => !app.mode.story.bystanders.includes(id);
     const hasOrder = !hasSiblings(cluster) && !merges(cluster);
     render(
       html`<h3>${t("sessions.title")}</h3>

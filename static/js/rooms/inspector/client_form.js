@@ -24,7 +24,7 @@ const KEY_BUTTONS_MAX = 6;
 
 /** Return false while input is paused, and for another branch. @param {InspectorCard} card */
 export function takesCommands({ app }) {
-  return app.held === null && !(app.selection.thing?.isOther && app.comparedBranch);
+  return app.mode.held === null && !(app.selection.thing?.isOther && app.comparedBranch);
 }
 
 /** @param {InspectorCard} card @param {View} view @param {string} client */
@@ -114,7 +114,7 @@ export function keyButtons({ app }, view) {
 /** The options of the form's next operation. @param {InspectorCard} card @param {View} view @param {string} client */
 export function optionFields(card, { scene }, client) {
   const { app, clients, input } = card;
-  if (!clients.mayUse(client) || app.introduced?.has("how") === false) return nothing;
+  if (!clients.mayUse(client) || app.mode.controls?.has("how") === false) return nothing;
   const { cluster } = scene;
   const field = (/** @type {string} */ name, /** @type {string} */ label, /** @type {Choices} */ choices) => {
     const choose = (/** @type {{ target: HTMLSelectElement }} */ { target }) => {

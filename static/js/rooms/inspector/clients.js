@@ -1,7 +1,8 @@
 /**
  * What the buttons on the clients' cards do, and the values that they write.
  *
- * @import { App, Part, Suggestion, View } from "../../app.js"
+ * @import { App, Part, View } from "../../app.js"
+ * @import { Suggestion } from "../../mode.js"
  * @import { Action, NodeButtons } from "../../draw/stage_types.js"
  * @import { Scene } from "../../model/scene.js"
  * @import { ClusterState, RoomCommand } from "../../wire.js"
@@ -49,13 +50,13 @@ export class ClientControls {
   mayUse(client) {
     const { app } = this;
     if (app.view?.scene.session) return false;
-    return app.can("operate") && (app.own ?? client) === client && app.introduced?.has("clients") !== false;
+    return app.can("operate") && (app.mode.own ?? client) === client && app.mode.controls?.has("clients") !== false;
   }
 
   /** Return the buttons on a client's card. @param {string} client @param {View | null} [view] that of its cluster @returns {Action[]} */
   actionsOf(client, view = this.app.view) {
     const { app } = this;
-    if (!view || !this.mayUse(client) || app.held !== null) return [];
+    if (!view || !this.mayUse(client) || app.mode.held !== null) return [];
     const { cluster } = view.scene;
     /** @param {string} type @param {Partial<Action>} [details] @returns {Action} */
     const action = (type, details) => ({
@@ -79,7 +80,8 @@ export class ClientControls {
 
     const shortLabel = t(alwaysReadsOne(cluster) ? "clients.read_one" : "clients.read");
     // A question may be about the quorum.
-    const namesQuorum = offersReadOne && !app.hidesThreshold;
+    // A class only hides the threshold while time is paused, so the label would keep changing.
+    const namesQuorum = offersReadOne && !(app.mode.lesson && app.mode.hides.threshold);
     const label = namesQuorum ? this.readLabel(cluster) : shortLabel;
     actions.push(action("read", { label, shortLabel, level: this.levelOf("read", view) }));
 
@@ -97,7 +99,7 @@ export class ClientControls {
    */
   nodeButtonsOf(client, view) {
     const { app } = this;
-    if (!view || !this.mayUse(client) || app.held !== null || app.boot.lesson) return null;
+    if (!view || !this.mayUse(client) || app.mode.held !== null || app.mode.lesson) return null;
     const facts = (/** @type {string} */ node) => ({ node, client: clientName(client) });
     if (choosesCoordinators(view.scene.cluster)) {
       // Automatic requests pick their own coordinators. The form on the client's card still has the choice.
@@ -146,7 +148,7 @@ export class ClientControls {
   /** @param {ClusterState} cluster */
   mayReadOne(cluster) {
     const canReadOne = uses(cluster, "follower_reads") || uses(cluster, "read_from");
-    return canReadOne && this.app.introduced?.has("read-one") !== false;
+    return canReadOne && this.app.mode.controls?.has("read-one") !== false;
   }
 
   /**
@@ -156,7 +158,7 @@ export class ClientControls {
   isReadOneUseful(cluster) {
     const canReadOne = uses(cluster, "follower_reads") ? !cluster.follower_reads : uses(cluster, "read_from");
     if (!canReadOne || alwaysReadsOne(cluster)) return false;
-    if (this.app.introduced) return this.app.introduced.has("read-one");
+    if (this.app.mode.controls) return this.app.mode.controls.has("read-one");
     return !uses(cluster, "r") || readQuorumOf(cluster) !== 1;
   }
 
@@ -225,18 +227,18 @@ export class ClientControls {
   /** The guarantees say what a read from one node gives up, if the user can make one. @param {View} view */
   draw({ scene }) {
     const { app } = this;
-    const mayRead = !app.lessonControls() && scene.clients.some(({ id }) => this.mayUse(id));
+    const mayRead = !app.mode.lesson?.controls && scene.clients.some(({ id }) => this.mayUse(id));
     // A selector with :has() would be checked again whenever a message appears on the stage.
     byId("panel").classList.toggle("offers-read-one", mayRead && this.mayReadOne(scene.cluster));
   }
 
   /** In a new run, begin with the first values again. A branch in the middle of a run continues with the next ones. */
   followRoom() {
-    const { run, view, boot } = this.app;
+    const { run, view, mode } = this.app;
     if (run.room === this.room || view?.timeline !== run.timeline) return;
     const isNewRun = this.room !== "" && view.scene.operations.length === 0;
     this.room = run.room;
-    if (!isNewRun || boot.lesson) return;
+    if (!isNewRun || mode.lesson) return;
     this.coordinators.clear();
     this.values.clear();
     this.retried.clear();
@@ -244,7 +246,9 @@ export class ClientControls {
 
   /** In a new step of a lesson, or if it starts over, fill in what it asks for. */
   followLesson() {
-    const { suggestions, run } = this.app;
+    const { mode, run } = this.app;
+    const suggestions = mode.lesson?.writes;
+    if (!suggestions) return;
     if (suggestions === this.requestedBy.suggestions && run.room === this.requestedBy.room) return;
     this.requestedBy = { suggestions, room: run.room };
     this.requestedWrites = [...suggestions];
@@ -265,7 +269,7 @@ export class ClientControls {
     this.seen.set(client, latestId);
 
     // A lesson's own button may have written it.
-    const isUsed = app.suggestions.length > 0 && isNewOperation && latest?.value === values.get(client);
+    const isUsed = Boolean(app.mode.lesson?.writes.length) && isNewOperation && latest?.value === values.get(client);
     if (!values.has(client) || isUsed) values.set(client, this.suggest(client));
 
     // If it repeated the traffic's value, a stale read would get the right one.
@@ -276,7 +280,7 @@ export class ClientControls {
 
     // A write that no node has taken can be tried again.
     const isRefused = latest?.value && ["no_leader", "all_refused", "unavailable"].includes(latest.code);
-    if (isRefused && !app.introduced && !scene?.traffic && latestId !== this.retried.get(client)) {
+    if (isRefused && !app.mode.controls && !scene?.traffic && latestId !== this.retried.get(client)) {
       this.retried.set(client, latestId);
       values.set(client, String(latest.value));
     }

@@ -82,9 +82,9 @@ export class Inspector {
 
   /** In a lesson, a stray tap must not cover the stage. That already shows what a node stores. @param {Thing} thing */
   isIntroduced({ kind }) {
-    const { boot, introduced } = this.app;
+    const { lesson, controls: introduced } = this.app.mode;
     const controls = kind === "client" ? ["inspector", "how", "more-clients"] : ["inspector"];
-    return !boot.lesson || kind === "operation" || controls.some((control) => introduced?.has(control));
+    return !lesson || kind === "operation" || controls.some((control) => introduced?.has(control));
   }
 
   async load() {

@@ -80,7 +80,7 @@ function nodeDetails(card, view, thing) {
     body: html`
       ${whyLine(card, whyOfNode(view, id))}
       ${readButton(card, view, id)}
-      ${card.app.boot.lesson ? nothing : keyButtons(card, view)}
+      ${card.app.mode.lesson ? nothing : keyButtons(card, view)}
       ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
       ${more(card, "details", t("inspector.details"), details)}`,
   };
@@ -90,7 +90,7 @@ function nodeDetails(card, view, thing) {
 function readButton(card, { scene }, node) {
   const { app, clients } = card;
   const client = scene.clients.findLast(({ id }) => clients.mayUse(id))?.id;
-  if (!client || !takesCommands(card) || app.boot.lesson || !clients.readsFromNodes(scene.cluster)) return nothing;
+  if (!client || !takesCommands(card) || app.mode.lesson || !clients.readsFromNodes(scene.cluster)) return nothing;
   const read = () => {
     card.close();
     clients.readFrom(client, node);

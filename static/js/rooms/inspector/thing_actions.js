@@ -5,7 +5,8 @@
  * list that in keys.js. `permissionFor` decides who sees it in a class. An action that isn't possible right now says
  * why. Actions that a thing never has aren't listed.
  *
- * @import { App, Permission, View } from "../../app.js"
+ * @import { App, View } from "../../app.js"
+ * @import { Permission } from "../../mode.js"
  * @import { Scene } from "../../model/scene.js"
  * @import { Thing } from "../../model/selection.js"
  * @import { ClusterState, LinkState, NodeState, RoomCommand } from "../../wire.js"
@@ -55,13 +56,13 @@ export function actionsOffered(app, { kind, id, isOther }, view) {
   if (view.scene.session) return [];
   // A command names a message of the first cluster, and never reaches another branch.
   if (isOther && (kind === "message" || app.comparedBranch)) return [];
-  const isSomeoneElsesClient = kind === "client" && app.own !== null && app.own !== id;
+  const isSomeoneElsesClient = kind === "client" && app.mode.own !== null && app.mode.own !== id;
   const offered = ACTIONS[kind](id, view).filter(({ code }) => {
     const permission = permissionFor(code);
     if (permission === "operate" && isSomeoneElsesClient) return false;
     return app.can(permission);
   });
-  return app.held === null ? offered : offered.map((action) => ({ ...action, why: app.held ?? undefined }));
+  return app.mode.held === null ? offered : offered.map((action) => ({ ...action, why: app.mode.held ?? undefined }));
 }
 
 /** @param {string} code @returns {Permission} */

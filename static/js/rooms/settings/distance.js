@@ -18,7 +18,7 @@ export class DistanceNote {
   /** @param {View} view */
   draw({ scene: { cluster, clients } }) {
     // Lessons have no distance, and several data centers have their own.
-    this.note.hidden = cluster.datacenters.length > 1 || (Boolean(this.app.introduced) && !cluster.distance_us);
+    this.note.hidden = cluster.datacenters.length > 1 || (Boolean(this.app.mode.controls) && !cluster.distance_us);
     setText(this.note, whoIsFar(clients));
   }
 }

@@ -48,7 +48,8 @@ export class MoreSettings {
 
   /** @param {View} view */
   draw(view) {
-    const { boot, introduced } = this.app;
+    const { boot } = this.app;
+    const introduced = view.mode.controls;
     const cluster = this.requested.shownIn(view);
     const versions = view.timeline.versions("cluster", "cluster").map(({ fields }) => fields ?? cluster);
     const [first = cluster] = versions;
@@ -81,9 +82,9 @@ export class MoreSettings {
    * @param {Setting} setting @param {ClusterState} first
    */
   defaultOf({ name, defaults }, first) {
-    const { boot, joined } = this.app;
+    const { boot, joined, mode } = this.app;
     const value = settingOf(first, name);
-    if (boot.lesson) return value;
+    if (mode.lesson) return value;
     const scenario = boot.scenarios.find((candidate) => candidate.name === joined?.scenario);
     const usual = [scenario?.relies_on[name] ?? ownerOf(name)?.own[name] ?? defaults[0], ...defaults];
     return usual.includes(value) ? value : usual[0];

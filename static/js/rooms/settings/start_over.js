@@ -26,7 +26,7 @@ export function offerToStartOver(app, changes, { code, sentence, field }) {
   if (code !== "not_portable" && !lacksSetting) return;
   const timeline = app.view?.timeline;
   const first = timeline?.versions("cluster", "cluster")[0]?.fields;
-  if (!(dialog && first && app.actions.forks)) return;
+  if (!(dialog && first && app.can("arrange"))) return;
 
   const strategy = String(changes.strategy);
   const storesEverywhere = !uses({ strategy }, "n");

@@ -91,7 +91,7 @@ export class Deliveries {
   /** Send a command. In the past, it starts a branch, which is paused as well. @param {RoomCommand} command */
   async send(command) {
     const { playhead, actions } = this.app;
-    if (!playhead.isLive && actions.forks) {
+    if (!playhead.isLive && actions.mayFork()) {
       const answer = await actions.fork();
       if (!answer || "error" in answer) return;
     }

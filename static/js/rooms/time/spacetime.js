@@ -134,7 +134,7 @@ export class SpaceTime {
   /** Choose a new scale for another run or box, and for a run that has outgrown its box. @param {View} view */
   fit(view) {
     const timelines = sidesOf(view).map(({ timeline }) => timeline);
-    const excerpt = Excerpt.of(view.excerpt ?? [], view.timeline, timelines);
+    const excerpt = Excerpt.of(view.mode.story.excerpt, view.timeline, timelines);
     const hasSameTimelines =
       timelines.length === this.runs.length &&
       timelines.every((timeline, i) => this.runs[i] === timeline) &&
@@ -201,10 +201,10 @@ export class SpaceTime {
    * @param {View} view @param {Timeline[]} runs @param {number} width for the whole run, if it can fit
    * @param {number} [stretchMax]
    */
-  begin({ prepared_us = 0 }, runs, width, stretchMax) {
+  begin({ mode }, runs, width, stretchMax) {
     const { excerpt, isTight } = this;
     const timelines = excerpt?.timelines() ?? runs;
-    const first_us = Math.max(prepared_us - 1, Math.min(...timelines.map(({ from_us }) => from_us)));
+    const first_us = Math.max(mode.story.prepared_us - 1, Math.min(...timelines.map(({ from_us }) => from_us)));
     this.scroll.keepMoment(() => {
       this.scale = excerpt
         ? new ExcerptScale(excerpt, timelines, width, isTight)

@@ -120,10 +120,8 @@ export class Strips {
     const end_us = this.endFor(cursor_us);
     const { timeline, comparison } = app.run.at(end_us);
     const otherTimeline = app.comparedBranch?.timeline ?? comparison;
-    // A vote on the next operation is about the stage, which needs the height.
-    const isLeftOut = app.hidesStrip || app.classroom?.isPausedForVote;
     const sides = [timeline, ...(otherTimeline ? [otherTimeline] : [])].flatMap((shown, index) => {
-      const strip = !isLeftOut && (view.side ?? index) === index && stripAt(shown, end_us);
+      const strip = !view.mode.hides.strip && (view.side ?? index) === index && stripAt(shown, end_us);
       return strip ? { strip, timeline: shown, isOther: index > 0 } : [];
     });
     this.box.hidden = !sides.length;
@@ -156,8 +154,8 @@ export class Strips {
    * A lesson only needs the bars. And a frame doesn't scroll, so it has no height for two whole strips.
    * @param {View} view @param {boolean} areStacked @returns {Partial<StripOptions>}
    */
-  omissions({ isLesson }, areStacked) {
-    if (isLesson) return { rows: areStacked ? "reads" : "requests", namesOnlyCosts: true, units: UNITS.lesson };
+  omissions({ mode }, areStacked) {
+    if (mode.lesson) return { rows: areStacked ? "reads" : "requests", namesOnlyCosts: true, units: UNITS.lesson };
     const isCrowded = !this.hasLanes || (areStacked && this.world.matches(".frame > *"));
     return isCrowded ? { rows: "requests" } : {};
   }

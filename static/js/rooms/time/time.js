@@ -139,7 +139,7 @@ export class TimeControl {
     const { timeline } = this.app.run;
     const { from_us, to_us: end_us } = this.app.range;
     const to_us = Math.max(end_us, from_us + 1);
-    const known_us = this.app.hidesFuture ? at_us : to_us;
+    const known_us = this.app.mode.hides.future ? at_us : to_us;
     const signature = `${from_us} ${to_us} ${known_us} ${timeline.size}`;
     const isNew = this.last_drawn.timeline !== timeline || this.last_drawn.signature !== signature;
     if (isNew) {
@@ -222,21 +222,23 @@ export class Travel {
 
   /** Whether time runs, so that it can be paused. */
   get isPlaying() {
-    const { playhead, lessonClock } = this.app;
+    const { playhead, mode } = this.app;
+    const lessonClock = mode.lesson?.clock;
     return playhead.isMoving && !(playhead.isLive && lessonClock?.isAtEnd);
   }
 
   /** Whether nothing moves until the user presses Play. A room stays paused after a reload, and one from a link starts so. */
   get waitsForPlay() {
-    const { playhead, joined, lessonClock, classroom } = this.app;
+    const { playhead, joined, mode, classroom } = this.app;
     // Lessons and classes stop time, and continue it, in their own ways.
-    const isOwnRoom = joined !== null && !lessonClock && !classroom;
+    const isOwnRoom = joined !== null && !mode.lesson && !classroom;
     return playhead.isPaused || (isOwnRoom && playhead.isLive && !playhead.isMoving);
   }
 
   /** Run or pause. If a lesson has nothing more to show, play its last moves again. */
   toggle() {
-    const { playhead, lessonClock } = this.app;
+    const { playhead, mode } = this.app;
+    const lessonClock = mode.lesson?.clock;
     if (playhead.isLive && lessonClock?.isAtEnd) this.playFrom(lessonClock.replay_us);
     else if (playhead.isLive && this.app.can("arrange")) this.send({ type: playhead.pace.running ? "pause" : "run" });
     else if (playhead.isMoving) this.pausePicture();
@@ -318,11 +320,11 @@ export class Travel {
   async send(command) {
     // Otherwise the command would be sent after reconnecting, when it may no longer be wanted.
     const { app } = this;
-    if (document.documentElement.dataset.connection !== "up" || !app.can("arrange") || app.held !== null) return;
-    if (command.type === "step" && app.lessonClock?.isHeld) return;
+    if (document.documentElement.dataset.connection !== "up" || !app.can("arrange") || app.mode.held !== null) return;
+    if (command.type === "step" && app.mode.lesson?.clock?.isHeld) return;
     const { keepsPause } = app.playhead;
     if (command.type !== "set_speed") app.playhead.keepsPause = command.type !== "run";
-    app.lessonClock?.onCommand(command.type);
+    app.mode.lesson?.clock?.onCommand(command.type);
     const answer = await app.connection.command(command);
     if (!answer || answer.error) app.playhead.keepsPause = keepsPause;
   }
