@@ -2,7 +2,7 @@
  * A page's mode: what it shows, hides, and allows, as one value that never changes.
  *
  * The page gives its app a function that computes the mode from the page's own state, and calls `app.wake()` when that
- * state changes. Where two owners meet, one builds on the other's mode:
+ * state changes. When two owners meet, one builds on the other's mode:
  *
  *     studentMode(courseMode(plan, course, coach), app)
  *
@@ -14,7 +14,7 @@
  * @typedef {object} PageFields
  * @property {Readonly<LessonMode> | null} lesson
  * @property {string} question what the page asks, such as a class's vote. It takes the headline's place; "": nothing
- * @property {boolean} followsKey whether the key is that of the latest operation, until the user chooses another
+ * @property {boolean} followsKey whether the page shows the latest operation's key, until the user chooses another
  * @property {ReadonlySet<string> | null} controls those that a lesson has introduced, or that a student may use
  *   (`data-control`); null: all
  * @property {ReadonlySet<Permission>} permissions what the user may do to the cluster
