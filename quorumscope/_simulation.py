@@ -21,7 +21,7 @@ from engine.model.changes import (
     RecordState,
     State,
 )
-from engine.model.commands import COMMANDS, Command, OperationCommand, Workload, reconfigured
+from engine.model.commands import COMMANDS, Command, OperationCommand, Workload, as_new, reconfigured
 from engine.model.inspection import RingWalk
 from engine.model.settings import CLIENTS_MAX, SETTINGS, Count
 from engine.model.units import MS, Us
@@ -379,7 +379,9 @@ class Simulation(Shortcuts, ShowsReplay):
 def scenario_of(scenario: object) -> Scenario:
     """Return a scenario whose fields have the engine's types, or the built-in one with a name. Raises Refused."""
     if isinstance(scenario, Scenario):
-        return checked_fields(scenario)
+        checked_scenario = checked_fields(scenario)
+        script = tuple(structs.replace(step, command=as_new(step.command)) for step in checked_scenario.script)
+        return structs.replace(checked_scenario, script=script)
     if not isinstance(scenario, str):
         reason = "Expected a scenario or its name. For a size and settings, write keywords, as in nodes=3, w=2"
         raise Refused("invalid", "scenario", reason=reason)

@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
 import quorumscope as qs
 from engine import ENGINE_VERSION, Scripted
@@ -54,7 +55,9 @@ def test_an_embed_only_has_the_gossip_of_its_recording() -> None:
 
 
 def test_python_has_none() -> None:
-    sim = qs.Simulation("cassandra")
-    sim.apply(qs.Traffic("steady"))
-    sim.run_until(NEW_US)
-    assert len(sim.operations) > 4 and gossip_times(sim.take_changes()) == []
+    by_hand = qs.Simulation("cassandra")
+    by_hand.apply(qs.Traffic("steady"))
+    scripted = qs.Simulation(replace(by_hand.scenario, script=(Scripted(0, qs.Traffic("steady")),)))
+    for sim in (by_hand, scripted):
+        sim.run_until(NEW_US)
+        assert len(sim.operations) > 4 and gossip_times(sim.take_changes()) == []
