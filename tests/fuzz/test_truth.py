@@ -131,7 +131,7 @@ def test_a_run_that_was_once_wrong(name: str) -> None:
         ('"stored"', '"already had it"', "ack: already had it"),
         ("old copy, not a replica", "behind", "node: behind, as a replica"),
         (" behind ", " write in flight ", "node: write in flight"),
-        ("home replica ", "", "node: marked before the first write"),
+        ("(?<!not a )(?<!no )replica ", "", "node: marked before the first write"),
         ("enough, with a coordinator on this side", "enough to write", "cut: enough to write"),
         (r'"fresh_reads": "\?"', '"fresh_reads": "✓"', "panel: ✓ of fresh_reads"),
         ('"fresh_reads": "✓"', '"fresh_reads": "?"', "panel: ? of fresh_reads"),

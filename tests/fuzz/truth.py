@@ -151,8 +151,9 @@ def judge_nodes(facts: KeyFacts, stage: Shown) -> Claims:
 
 
 def _judge_tags(facts: KeyFacts, name: str, text: str) -> Claims:
-    if "home replica" in text:
-        yield "node: home replica", name in facts.homes
+    is_marked_as_replica = re.search(r"(?<!not a )(?<!no )replica", text) is not None
+    if is_marked_as_replica:
+        yield "node: replica", name in facts.homes
     if "not a replica" in text:
         yield "node: not a replica", name not in facts.homes
     if "old copy" in text and facts.has_order:
@@ -168,7 +169,7 @@ def _judge_tags(facts: KeyFacts, name: str, text: str) -> Claims:
         yield "node: newest, and no newer OK write is lost", not facts.is_missing(with_hints=True)
     if not facts.operations and facts.key == "x" and facts.homes < set(facts.disks):
         is_joining = name not in facts.moment.simulation.replicas_of("x") and name in facts.homes
-        yield "node: marked before the first write", is_joining or ("home replica" in text) == (name in facts.homes)
+        yield "node: marked before the first write", is_joining or is_marked_as_replica == (name in facts.homes)
 
 
 def _awaited_writes(facts: KeyFacts, node: str) -> list[Record]:

@@ -155,7 +155,7 @@ export function startQuestions(source) {
     const timeline = new Timeline();
     timeline.begin(answer?.changes ?? card.changes, card.from_us);
     const at_us = answer && source.showsAllRuns ? card.from_us : card.at_us;
-    // A decision's situation tells of what comes after its picture. The usual caption would seem to contradict it.
+    // A decision's situation describes what follows its picture. The usual caption would seem to contradict it.
     const isBeforeSituation = card.situation && !answer && !source.showsAllRuns;
     const describe = !answer && source.hidesReplicas?.(current.place) ? withoutReplicaMarks : null;
     mode = { ...PLAIN, question: isBeforeSituation ? t("question.start") : "", describe };

@@ -435,7 +435,7 @@ function tagsOf({ timeLeft, state, isHome, otherKeys }, { key, hasKeys }, status
   if (timeLeft.length) tags.push(newTag("time-left", ...timeLeft));
   if (state.slow !== 1) tags.push(newTag("slow", t("node.slow", { factor: state.slow })));
   if (state.skew_us) tags.push({ ...newTag("clock-skew", skewText(state.skew_us)), path: ICONS.clock });
-  if (isHome) tags.push(newTag("replica", t("node.home"), t("node.home_short")));
+  if (isHome) tags.push(newTag("replica", t("node.home")));
   if (hasKeys) tags.push(newTag("keys", t("node.keys", { key }, otherKeys), t("node.key", { key })));
   return tags;
 }

@@ -554,7 +554,7 @@ const CLAIMS = {
     (seen.are(n, seen.nodes) ||
       seen.are(
         n,
-        seen.ids(({ text }) => text.includes("home")),
+        seen.ids(({ text }) => /(?<!not a |no )replica/.test(text)),
       )) &&
     Number(w) + Number(r) > Number(n),
   "caption.apart": apart,
