@@ -2,8 +2,8 @@
 
 /** A letter or an accent of another script, such as Cyrillic, Greek, or Thai. */
 const OTHER_LETTER = /^(?!\p{Script=Latin})[\p{L}\p{M}]$/u;
-/** What a US keyboard has on these keys, without and with Shift. @type {Record<string, string>} */
-const US_SIGNS = { Comma: ",<", Period: ".>", Slash: "/?" };
+/** What a US keyboard has on these keys, with and without Shift. @type {Record<string, string>} */
+const US_SIGNS = { Comma: "<,", Period: ">.", Slash: "?/" };
 
 /**
  * Return the name of a key for shortcuts. A letter is in lowercase, whatever Caps Lock says. A letter of another script
@@ -13,7 +13,7 @@ const US_SIGNS = { Comma: ",<", Period: ".>", Slash: "/?" };
 export function shortcutKey({ key, code, shiftKey }) {
   if (!OTHER_LETTER.test(key)) return key.length === 1 ? key.toLowerCase() : key;
   if (code.startsWith("Key")) return code.slice("Key".length).toLowerCase();
-  return US_SIGNS[code]?.[shiftKey ? 1 : 0] ?? key;
+  return US_SIGNS[code]?.[shiftKey ? 0 : 1] ?? key;
 }
 
 /**

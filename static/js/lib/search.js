@@ -27,8 +27,8 @@ export function startSearch() {
   for (const opener of document.querySelectorAll("[data-search]")) opener.addEventListener("click", open);
   document.addEventListener("keydown", (event) => {
     const isBusy = document.querySelector("dialog[open], :is(input, textarea, select, [contenteditable]):focus");
-    if (shortcutKey(event) === "/" && !isBusy && !hasModifier(event) && readStored("single-keys") !== "off")
-      open(event);
+    const key = shortcutKey(event);
+    if (key === "/" && !isBusy && !hasModifier(event) && readStored("single-keys") !== "off") open(event);
   });
   dialog.addEventListener("keydown", (event) => {
     if (event.key !== "Escape" || event.isComposing) return;
