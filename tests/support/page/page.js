@@ -26,6 +26,9 @@ const FRAME_MS = 30;
 const { responseCache, [PropertySymbol.moduleCache]: moduleCache } = /** @type {any} */ (new Browser().defaultContext);
 const SCRIPTS = { responseCache, [PropertySymbol.moduleCache]: moduleCache };
 
+// happy-dom logs this if a page aborts a request before its answer. If the server hangs up, that's in `socketOnEnd`.
+const ABORTED_EARLY = /^Error: socket hang up\s+at Socket.socketCloseListener/;
+
 // Leaving a page aborts its requests, and happy-dom doesn't catch all of these errors.
 const emit = /** @type {any} */ (process.emit).bind(process);
 process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) =>
@@ -91,7 +94,11 @@ export class Page extends Elements {
     this.announced = [];
     // Leaving a page aborts its requests, and a test may turn off frames.
     const error = (/** @type {any} */ thrown) => {
-      if (thrown?.stack && !/abort|iframe page loading is disabled/i.test(thrown.message))
+      if (
+        thrown?.stack &&
+        !ABORTED_EARLY.test(thrown.stack) &&
+        !/abort|iframe page loading is disabled/i.test(thrown.message)
+      )
         this.errors.push(thrown.stack);
     };
     const settings = {
