@@ -247,6 +247,11 @@ class Simulation:
         return self._traffic.state
 
     @property
+    def is_traffic_faithful(self) -> bool:
+        """False if the traffic is from an old log, so that it gossips with any strategy."""
+        return self._traffic.is_faithful
+
+    @property
     def last_operation(self) -> str:
         """The ID of the operation that began last."""
         return f"op{self._cluster.operations}"

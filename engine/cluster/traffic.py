@@ -45,6 +45,7 @@ class TrafficGenerator:
 
     Attributes:
         state: None while it's off.
+        is_faithful: Whether the command that has set its pace was ``faithful``.
         awaited: The client of each operation that the next turn waits for, by its ID.
     """
 
@@ -53,7 +54,7 @@ class TrafficGenerator:
         self._schedule = schedule
         self._journal = journal
         self.state: TrafficState | None = None
-        self._is_faithful = True
+        self.is_faithful = True
         self._had_to_stop = False
         self.awaited: dict[str, str] = {}
         self._turn: Turn = "write"
@@ -81,7 +82,7 @@ class TrafficGenerator:
             if self.state:
                 self._stop(command.reason)
             return
-        self._is_faithful = command.faithful
+        self.is_faithful = command.faithful
         before = self.state
         if before is None:
             self._start()
@@ -266,7 +267,7 @@ class TrafficGenerator:
     def _gossip(self) -> None:
         """Let one node gossip, unless all of them do that by themselves, or none would in the real system."""
         self._find_avoided_nodes()
-        may_gossip = self._cluster.protocol.gossips_data or not self._is_faithful
+        may_gossip = self._cluster.protocol.gossips_data or not self.is_faithful
         if self._cluster.settings.gossip_every_us or not may_gossip:
             return
         # The last nodes are the farthest from the writer.

@@ -30,7 +30,7 @@ from engine.model.changes import (
     State,
     WorkloadState,
 )
-from engine.model.commands import Command, EnterLine, Gossip, OperationCommand, Promote
+from engine.model.commands import Command, EnterLine, Gossip, OperationCommand, Promote, as_new
 from engine.model.outcomes import Refused
 from engine.model.units import MS, SECOND, Us
 from engine.scenarios.console import CONSOLE
@@ -133,7 +133,7 @@ def preparation(setup: LessonCluster) -> tuple[tuple[Scripted, ...], Us]:
     script = []
     # The console begins by writing its table's first row.
     ready_us = PREPARED_US if setup.has_console is True else 0
-    for command in setup.prepared:
+    for command in map(as_new, setup.prepared):
         sends_messages = isinstance(command, OperationCommand | Gossip | Promote | EnterLine)
         if sends_messages:
             script.append(Scripted(ready_us, command))
@@ -516,7 +516,7 @@ class Lesson:
         scenario = self._scenario(part)
         scripted_steps = part.steps[: place + 1] if show else part.steps[:place]
         script = tuple(
-            Scripted(cue_us(part, number, cue), cue.command)
+            Scripted(cue_us(part, number, cue), as_new(cue.command))
             for number, scripted_step in enumerate(scripted_steps)
             for cue in scripted_step.script
         )

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from engine import Scenario
 from engine.model.changes import ClusterState, GoalState
-from engine.model.commands import COMMANDS, Command, Configure, EnterLine, combined
+from engine.model.commands import COMMANDS, Command, Configure, EnterLine, as_new, combined
 from engine.model.outcomes import Refused
 from engine.model.settings import named
 from engine.model.units import SECOND, Us
@@ -113,7 +113,7 @@ class Puzzle(Struct, frozen=True):
 
 def _cluster(scenario: Scenario) -> object:
     """Return what a learner works with. A lesson's texts, goals, and pace can change during an attempt."""
-    return scenario.nodes, scenario.clients, scenario.settings, [step.command for step in scenario.script]
+    return scenario.nodes, scenario.clients, scenario.settings, [as_new(step.command) for step in scenario.script]
 
 
 def moves_in(row: RoomRow, entries: list[Entry]) -> Iterator[tuple[Us, Command]]:
@@ -136,7 +136,7 @@ def is_allowed(command: Command, allowed: list[Command], *, takes_any_line: bool
     if isinstance(command, EnterLine) and takes_any_line:
         return True
     if not isinstance(command, Configure):
-        return command in allowed
+        return as_new(command) in map(as_new, allowed)
     options = (named(option) for option in allowed if isinstance(option, Configure))
     return any(named(command).items() <= option.items() for option in options)
 

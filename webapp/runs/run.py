@@ -248,7 +248,6 @@ class Run:
         self.stops: tuple[Stop, ...] = ()
         self.work = 0
         self.has_had_traffic = False
-        self._is_traffic_faithful = False
         self._scenario_bytes = _BYTES_PER_CLUSTER + _BYTES_PER_SCENARIO_CHARACTER * len(room.scenario)
         # Each command so far with its time, so that a new comparison cluster can catch up.
         self._past: list[tuple[Us, RoomCommand, Route | None]] = []
@@ -303,7 +302,7 @@ class Run:
     @property
     def traffic_renewal(self) -> Traffic | None:
         """The command that ends an old log's false gossip once someone continues its run, or None if there's none."""
-        if self.traffic is None or self._is_traffic_faithful:
+        if self.traffic is None or self.first.simulation.is_traffic_faithful:
             return None
         if all(protocol_of(cluster.simulation.settings).gossips_data for cluster in self.clusters):
             return None
@@ -641,7 +640,6 @@ class Run:
                 self.first.simulation.apply(command)
             if isinstance(command, Traffic):
                 self.has_had_traffic = True
-                self._is_traffic_faithful = command.faithful
                 self._fast_speed = None
             if isinstance(command, OperationCommand):
                 self._keys.add(command.key)

@@ -8,7 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from engine import ENGINE_VERSION, Scripted
-from engine.model.commands import Configure, Crash, Read, Restart
+from engine.model.commands import Configure, Crash, Read, Restart, Traffic
 from engine.model.outcomes import Refused
 from engine.model.units import MS, SECOND, Us
 from tests.support.lesson_skeleton import PROSE
@@ -116,6 +116,17 @@ def test_a_move_that_is_not_offered_is_refused(move: object) -> None:
 @pytest.mark.parametrize("change", [Configure(w=1, r=3), Configure(r=3), Configure(n=3, w=2, r=3)])
 def test_all_or_part_of_an_offered_change_of_settings_is_one_action(change: Configure) -> None:
     assert attempt(change, Crash("n1"), READ) == SOLVED
+
+
+@pytest.mark.parametrize("faithful", [True, False], ids=["today", "4.0"])
+def test_traffic_is_the_same_command_whichever_version_has_logged_it(faithful: bool) -> None:
+    logged = Traffic("steady", faithful=faithful)
+    offering = replace(puzzle_of(LESSON), allowed=[Traffic("steady")])
+    assert attempt(logged, puzzle=offering) == Score(is_solved=False, actions=1)
+
+    room, _ = room_with(script=(Scripted(0, Traffic("steady", faithful=True)),)).log()
+    prepared = replace(puzzle_of(LESSON), start=room)
+    assert attempt(start=room_with(script=(Scripted(0, logged),)), puzzle=prepared) == Score(is_solved=False, actions=0)
 
 
 def test_the_clock_and_settings_that_stay_the_same_are_free() -> None:

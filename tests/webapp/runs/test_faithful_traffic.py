@@ -10,13 +10,16 @@ from engine import ENGINE_VERSION, Scripted
 from engine.model.changes import Change, MessageState
 from engine.model.commands import Crash, Traffic
 from tests.support.embedded import EmbeddedRun
+from tests.support.lesson_skeleton import PROSE
 from tests.support.rooms import Site
+from webapp.lessons.lesson import Lesson, LessonFiles
 from webapp.runs.replay import pack, run_of
 from webapp.store.log_store import Entry, RoomRow
 
 OLD_US = 20_000
 NEW_US = 40_000
 ROW = RoomRow("r", ENGINE_VERSION, "cassandra", 1, clock_us=OLD_US)
+STEADY = "{type: traffic, pace: steady}"
 OLD_LOG = [Entry(1, 0, "t", '{"type":"traffic","pace":"steady"}')]
 
 
@@ -45,6 +48,19 @@ def test_an_old_log_keeps_its_gossip_until_a_move_or_a_branch(tmp_path: Path) ->
     site.rooms.submit(room, "t", Crash("n1"))
     for continued in (room, branch):
         assert max(gossip_times_in(site, continued)) < OLD_US
+
+
+@pytest.mark.parametrize(("prepared", "script"), [(STEADY, ""), ("", f"{{at_ms: 0, command: {STEADY}}}")])
+def test_a_lesson_has_none(tmp_path: Path, prepared: str, script: str) -> None:
+    experiment = f"""
+        scenario: {{nodes: 3, settings: {{strategy: cassandra, versions: clock}}, prepared: [{prepared}]}}
+        steps: [{{id: claim, kind: claim}}, {{id: try, kind: do, script: [{script}], lasts_ms: 20}}]
+    """
+    lesson = Lesson(Path("22-traffic"), LessonFiles(PROSE, experiment))
+    site = Site(tmp_path)
+    room = site.rooms.begin(lesson.opening("try", show=True))
+    assert gossip_times_in(site, room) == []
+    assert site.rooms.current_run(room).traffic_renewal is None, "a puzzle would count it as a move"
 
 
 @pytest.mark.slow
