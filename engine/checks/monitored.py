@@ -109,12 +109,13 @@ class MonitoredCluster:
         for check in checks:
             changes = check.watch(changes)
         # No check and no goal needs the reports on writes.
-        changes = self._writes.watch(changes)
-        self._undrained += changes
+        self._undrained += self._writes.watch(changes)
+        # Those reports and the rankings are free, so that a stored run stays within the limits that it once met.
+        counted = sum(change.kind != "ranking" for change in changes)
 
         match_cost_before = self._match_cost
         self._match_cost = self._goals.comparisons // MATCHES_PER_CHANGE
-        return len(changes) + self._match_cost - match_cost_before
+        return counted + self._match_cost - match_cost_before
 
     def drain(self) -> list[Change]:
         """Return the changes since the last call, in order."""

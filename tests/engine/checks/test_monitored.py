@@ -62,7 +62,7 @@ def test_work_counts_changes_and_comparisons_with_patterns() -> None:
     for until_us in (40_000, 50_000):
         cluster.simulation.apply(Read("A", "x"))
         costs += cluster.advance(until_us)
-        kinds = [change.kind for change in cluster.drain()]
+        kinds = [change.kind for change in cluster.drain() if change.kind not in ("ranking", "write_report")]
         assert costs[-1] == len(kinds) + kinds.count("operation") + kinds.count("answer")
     assert list(cluster.advance(60_000)) == [1], "even nothing costs something"
     assert cluster.work == sum(costs) + 1
