@@ -42,6 +42,7 @@ from engine.model.changes import (
     SessionState,
     StaleReadState,
     VerdictState,
+    WriteReportState,
     is_logged_again,
     operations_in,
 )
@@ -190,6 +191,7 @@ def _print_changes(changes: Iterable[Change]) -> None:
         VerdictState,
         StaleReadState,
         ReadReportState,
+        WriteReportState,
         BrokenGuaranteeState,
         SessionState,
         GoalState,

@@ -34,6 +34,7 @@ def test_a_run_prints_sentences_changes_or_a_digest() -> None:
     assert "n2 pulled the records it missed" in output
     changes = [json.loads(line) for line in shell("run", "sleeping-node", "--json").stdout.splitlines()]
     assert {"cluster", "node", "client", "message", "operation", "record", "note"} <= {c["kind"] for c in changes}
+    assert not {"read_report", "write_report"} & {c["kind"] for c in changes}
     short = shell("run", "sleeping-node", "--until", "299", "--json").stdout.splitlines()
     assert [json.loads(line) for line in short] == changes[: len(short)]
     assert all(change["at_us"] > 299_000 for change in changes[len(short) :])
