@@ -42,6 +42,7 @@ const ON_DEMAND = [
   {
     isNeeded: ({ other }) => other !== null,
     load: async () => (await import("./rooms/analysis/comparison.js")).Comparison,
+    styles: "comparison",
   },
   {
     isNeeded: ({ scene }, app) =>
@@ -78,9 +79,13 @@ export function parts(app) {
   const travel = new Travel(app);
   const clients = new ClientControls(app);
   startKeys(app, travel, clients);
-  onFirstDialog("compare-dialog", "open-compare", (dialog) =>
-    import("./rooms/analysis/comparison.js").then(({ ComparisonDialog }) => new ComparisonDialog(app, dialog)),
-  );
+  onFirstDialog("compare-dialog", "open-compare", async (dialog) => {
+    const [{ ComparisonDialog }] = await Promise.all([
+      import("./rooms/analysis/comparison.js"),
+      loadStyles("comparison"),
+    ]);
+    return new ComparisonDialog(app, dialog);
+  });
   onFirstDialog("share-dialog", "share", () => import("./rooms/share.js").then(({ Share }) => new Share(app)));
   onFirst(byId("choose", HTMLElement), "click", async () => {
     const [{ Deliveries }] = await Promise.all([import("./rooms/time/deliveries.js"), loadStyles("deliveries")]);

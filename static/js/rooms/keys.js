@@ -14,6 +14,7 @@ import { byId, hasModifier } from "../lib/dom.js";
 import { isBusy, shortcutKey, usedBy } from "../lib/keyboard.js";
 import { showRow } from "../lib/rows.js";
 import { readStored, writeStored } from "../lib/storage.js";
+import { loadStyles } from "../lib/styles.js";
 import { focusedThing } from "./inspector/inspector.js";
 import { isPresenting } from "./presentation.js";
 
@@ -100,11 +101,10 @@ export function startKeys(app, travel, clients) {
     event.preventDefault();
     shortcut.press({ app, travel });
   });
-  startDialog(
-    "keys-dialog",
-    "open-keys",
-    () => void import("./keys_help.js").then(({ showKeys }) => showKeys(keysOf(app), THING_KEYS)),
-  );
+  startDialog("keys-dialog", "open-keys", async () => {
+    const [{ showKeys }] = await Promise.all([import("./keys_help.js"), loadStyles("keys_help")]);
+    showKeys(keysOf(app), THING_KEYS);
+  });
   const field = byId("single-keys", HTMLInputElement);
   field.checked = root.dataset.keys === "on";
   field.addEventListener("change", () => {

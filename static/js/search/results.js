@@ -5,7 +5,7 @@ import { createSearch } from "./ranking.js";
 
 /** @param {URL} url the page that lists everything (templates/search/search.html) */
 export async function startResults(url) {
-  const [answer] = await Promise.all([fetch(url), loadStyles("chapter_picture")]);
+  const [answer] = await Promise.all([fetch(url), loadStyles("search_results")]);
   const page = new DOMParser().parseFromString(await answer.text(), "text/html");
   const list = /** @type {HTMLElement} */ (page.getElementById("everything"));
   const links = [...list.querySelectorAll("a")];

@@ -261,7 +261,7 @@ def test_a_folder_without_a_run_is_an_error(store: Path) -> None:
 def test_another_encoding_is_refused_with_its_line_and_the_fix(file: Path, content: bytes, line: int) -> None:
     file.write_bytes(content)
     result = run(file)
-    reason = "This isn’t text in UTF-8. Save the file with the encoding UTF-8."
+    reason = "This isn’t text in UTF-8. Save the file with the encoding UTF-8, or delete the line if it’s damaged."
     assert (result.exit_code, result.stdout, result.stderr) == (2, "", f"quorumscope: {file}, line {line}: {reason}\n")
     (problem,) = CheckHistories(content).run(lambda _: None).problems
     assert (problem.line, problem.code) == (line, "not_utf8")

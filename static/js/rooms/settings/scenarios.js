@@ -30,7 +30,7 @@ export class Scenarios {
   }
 
   async startOver() {
-    if (await this.begin("start_over", { running: true })) announce(t("start_over.done"));
+    if (await this.begin("start_over", { running: true })) announce(t("settings.started_over"));
   }
 
   /** Switch to a new run, and return whether that worked. @param {string} event @param {object} request */

@@ -6,6 +6,7 @@
  */
 import { startDialog } from "../../lib/dialogs.js";
 import { byId, setText } from "../../lib/dom.js";
+import { loadStyles } from "../../lib/styles.js";
 import { milliseconds, t } from "../../lib/words.js";
 
 /** In a class, this refusal means that the class has moved on to another room. */
@@ -31,7 +32,7 @@ export class BranchesButton {
 
   async open() {
     setText(byId("branch-off", HTMLElement), t("branches.off", { ms: milliseconds(this.app.playhead.now()) }));
-    const { BranchTree } = await import("./branch_tree.js");
+    const [{ BranchTree }] = await Promise.all([import("./branch_tree.js"), loadStyles("branch_tree")]);
     this.tree ??= new BranchTree(this.app, this.dialog);
     this.tree.show(this.branches);
     await this.refresh();

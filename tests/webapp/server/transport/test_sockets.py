@@ -169,7 +169,17 @@ def test_a_latecomer_sees_the_same_as_the_first_viewer(client: Make) -> None:
     first.until(lambda: first.frames[-1]["number"] == late["number"])
     seen = lasting(fold([late]))
     assert seen == lasting(first.world())
-    assert {kind for kind, _ in seen} == {"cluster", "node", "client", "record", "operation", "message", "verdict"}
+    assert {kind for kind, _ in seen} == {
+        "cluster",
+        "node",
+        "client",
+        "record",
+        "operation",
+        "message",
+        "verdict",
+        "ranking",
+        "write_report",
+    }
     assert late["epoch"] == first.frames[-1]["epoch"]
     # Latecomers get the same notes, too.
     assert fold([late]) == {k: v for k, v in first.world().items() if k[0] == "note" or k in seen}
