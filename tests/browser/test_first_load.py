@@ -34,6 +34,13 @@ def test_without_websockets_the_page_polls(server: Server, browser: Browser) -> 
         log = fetch(server, f"r/{page.evaluate('quorumscope.joined.room')}/log.jsonl").lines
         assert [entry["command"]["value"] for entry in log[-30:]] == [str(number) for number in range(30)]
 
-        page.route("**/socket.io/**", lambda post: post.abort() if post.request.post_data else post.continue_())
+        def lose_the_crash(route) -> None:
+            # The page also posts when the server asks. If that failed, it would disable the switch before the click.
+            if "crash" in (route.request.post_data or ""):
+                route.abort()
+            else:
+                route.continue_()
+
+        page.route("**/socket.io/**", lose_the_crash)
         page.click("[data-switch=n5]")
         expect(page.locator("#toasts")).to_contain_text("may not have arrived")

@@ -12,9 +12,6 @@ const FIGURES = {
   reads: { load: () => import("./read_bar.js") },
 };
 
-/** @type {Promise<unknown> | null} */
-let styles = null;
-
 /** Return the figures in an element. @param {Element} root */
 const figuresIn = (root) => /** @type {HTMLElement[]} */ ([...root.querySelectorAll("[data-figure]")]);
 
@@ -28,9 +25,8 @@ export const hasReadBars = (root) => figuresIn(root).some(({ dataset }) => datas
 export function showFigures(root, clusters) {
   for (const figure of figuresIn(root)) {
     if (figure.closest("[hidden]")) continue;
-    styles ??= loadStyles("figures");
     const box = /** @type {HTMLElement} */ (figure.lastElementChild);
     const loading = FIGURES[figure.dataset.figure ?? ""]?.load();
-    void Promise.all([loading, styles]).then(([loaded]) => loaded?.draw(box, figure.dataset, clusters));
+    void Promise.all([loading, loadStyles("figures")]).then(([loaded]) => loaded?.draw(box, figure.dataset, clusters));
   }
 }

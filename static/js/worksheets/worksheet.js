@@ -14,9 +14,6 @@ import { loadStyles } from "../lib/styles.js";
 /** The tab stores the taps in an unsolved worksheet, so that a reload loses nothing. */
 const KEY = "quorumscope.attempt.worksheet";
 
-/** @type {Promise<unknown> | undefined} */
-let styles;
-
 /**
  * Return the judge of a worksheet whose answers aren't secret.
  * @param {string} name @param {number} [seed] @param {boolean} [isCheck] @returns {Judge}
@@ -111,10 +108,9 @@ export class Worksheet {
 
   /** @param {string} taps @param {WorksheetView} [known] */
   async request(taps, known) {
-    styles ??= loadStyles("worksheets");
     this.figure.ariaBusy = "true";
     const loading = import("./drawing.js").catch(() => null);
-    const [answer, drawing] = await Promise.all([known ?? this.judge(taps), loading, styles]);
+    const [answer, drawing] = await Promise.all([known ?? this.judge(taps), loading, loadStyles("worksheets")]);
     this.figure.ariaBusy = "false";
     this.drawing ??= drawing;
     const { view } = this;
