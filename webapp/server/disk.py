@@ -39,6 +39,7 @@ class Disk:
         # The last server may have been killed before its sync, and a page may ask for that receipt again.
         self._synced_changes = -1
         self._erase_at_s = 0.0
+        self._is_stopped = False
 
     def wait(self) -> None:
         """Return once everything that's stored is on the disk. Call it without the lock. Raises StoreFailed."""
@@ -63,8 +64,15 @@ class Disk:
     def sync_forever(self, sleep: Callable[[float], object]) -> None:
         while True:
             sleep(SYNC_EVERY_S)
+            if self._is_stopped:
+                return
             # The next round tries again.
             with suppress(StoreFailed):
                 self.wait()
             with suppress(StoreFailed):
                 self.erase_if_due()
+
+    def stop(self) -> None:
+        """End ``sync_forever``, and let a sync finish. Otherwise, closing the database would look like a failure."""
+        with self._syncing:
+            self._is_stopped = True

@@ -171,6 +171,7 @@ class Site(Parts):
         """End the child processes, and let the features save what they have in memory."""
         self.pool.close()
         self.reserved_pool.close()
+        self.disk.stop()
         self.closing.close()
 
     def _tick_forever(self) -> None:

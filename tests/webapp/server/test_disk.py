@@ -95,6 +95,12 @@ def test_after_a_failed_sync_the_next_one_does_not_trust_the_log(site, monkeypat
     assert TITLE.encode() in (site.settings.data_dir / "rooms.sqlite3").read_bytes()
 
 
+def test_a_site_that_closes_reports_no_failure(site, caplog):
+    site[Classes].create(TITLE)
+    site.disk.sync_forever(lambda _: site.close())
+    assert "store_failed" not in caplog.text
+
+
 @needs_linux
 def test_a_teachers_command_and_a_recording_wait_for_the_disk_and_a_vote_does_not(tmp_path):
     with Server(tmp_path) as server:

@@ -13,6 +13,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from tests.support.clients import Client
+from tests.support.jobs import wait_until
 from tests.support.server import Server
 
 VIEWERS = 6
@@ -93,6 +94,7 @@ def test_viewers_find_their_room_unchanged(server: Server) -> None:
         watcher.until(lambda watcher=watcher: any(o["outcome"] == "ok" for o in watcher.operations()))
     pending = PendingRequest(server)
     proxy = Proxy(server)
+    wait_until(lambda: bool(proxy.heard))
     now_us = watchers[0].resync()["now_us"]
 
     os.kill(server.pid, signal.SIGTERM)
